@@ -37,6 +37,8 @@ pub struct Recorded {
     pub unreachable: BTreeSet<usize>,
     /// Those of them that a gateway reaches to which this page has no way.
     pub reached_elsewhere: BTreeSet<usize>,
+    /// The nodes that they watch, and whose absence they do not have, each with the time at which that was read.
+    pub present: BTreeMap<usize, Timestamp>,
     pub out_of_service: BTreeSet<usize>,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
@@ -53,6 +55,7 @@ pub(crate) struct OnRecord {
     pub is_down: bool,
     pub is_unreachable: bool,
     pub is_reached_elsewhere: bool,
+    pub present_at: Option<Timestamp>,
     pub is_out_of_service: bool,
 }
 
@@ -64,6 +67,7 @@ impl Recorded {
             is_down: self.problems.contains_key(&Key::Absent(node)) && !is_unreachable,
             is_unreachable,
             is_reached_elsewhere: self.reached_elsewhere.contains(&node),
+            present_at: self.present.get(&node).copied(),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

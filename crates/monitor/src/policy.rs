@@ -63,6 +63,8 @@ pub const RECORD_ARRIVES_WITHIN: Duration = secs(5);
 pub const NEXT_BOOKING_WITHIN: Duration = secs(2);
 /// For this time, another gateway may still be heard to reach a node that has died.
 pub const NEWS_TAKES: Duration = secs(5);
+/// A gateway records the absence of a node within this time, also after its own start.
+pub const GATEWAY_FINDS_WITHIN: Duration = secs(12);
 /// A peer's test says something about a change only if it ended this much later.
 pub const TEST_TAKES: Duration = secs(1);
 /// What a peer has heard from others lags behind until they have failed three tests.

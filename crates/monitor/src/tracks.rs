@@ -6,7 +6,7 @@ use failover::{Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{MOST_ASKED, RECURS_FROM};
+use crate::policy::{GATEWAY_FINDS_WITHIN, MOST_ASKED, RECURS_FROM};
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Fault, Key, Recorded};
@@ -66,7 +66,7 @@ impl Tracks {
     ) {
         let absence = match diagnosis.absence(node) {
             down @ Finding::Present(Fault::Down(_)) => {
-                self.last_known(node).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
+                self.last_known(node, diagnosis).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
             }
             finding => finding,
         };
@@ -172,13 +172,16 @@ impl Tracks {
     }
 
     /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
-    fn last_known(&self, node: usize) -> Option<Finding> {
+    fn last_known(&self, node: usize, diagnosis: &Diagnosis<'_>) -> Option<Finding> {
         let on_record = self.on_record(node);
         if on_record.is_down {
             return None;
         }
         if on_record.is_unreachable {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: true }));
+        }
+        if on_record.present_at >= Some(diagnosis.evidence()[node].contact_since() + GATEWAY_FINDS_WITHIN) {
+            return Some(Finding::Present(Fault::Unreachable { by_gateway: false }));
         }
 
         let was_unreachable = matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }));

@@ -1,9 +1,12 @@
 //! What a page's monitor takes from the records of the gateways: what they see of bookings, and what lasts.
 
+use std::collections::BTreeSet;
+
 use failover::{Duration, Timestamp};
 use monitor::{Experience, Failures, Observation, Recorded};
 
 use crate::recurrence::recurs;
+use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{History, Kind, OPEN, Positions};
 
 impl History {
@@ -44,6 +47,8 @@ impl History {
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.unreachable.extend(&recorded.reached_elsewhere);
 
+        recorded.present.extend(self.present_nodes(keys, now_ms).map(|node| (node, now)));
+
         for cut in &self.recurring_links {
             if let [one, other] = positions.of_subject(cut)[..] {
                 recorded.recurring_links.insert((one.min(other), one.max(other)));
@@ -72,5 +77,17 @@ impl History {
         // That records which can no longer be loaded have no problem says nothing about the present.
         let is_watched = self.watched.iter().any(|span| span.end == OPEN);
         vec![Observation::Bookings(experience), Observation::Recorded(is_watched.then_some(recorded))]
+    }
+
+    /// Returns the nodes that have been watched for long enough to find their absence, and have had no incident meanwhile.
+    fn present_nodes(&self, keys: &[String], now_ms: u64) -> impl Iterator<Item = usize> {
+        let lately = now_ms.saturating_sub(FINDS_ALL_WITHIN_MS)..OPEN;
+        let recent = self.incidents.iter().filter(|one| one.kind.is_of_node() && one.span().end > lately.start);
+        let troubled: BTreeSet<&String> = failover::sort::collect(recent.flat_map(|one| &one.subject));
+
+        (0..keys.len()).filter(move |node| {
+            let is_watched = self.watched_nodes.get(&keys[*node]).is_some_and(|times| times.covers(lately.clone()));
+            is_watched && !troubled.contains(&keys[*node])
+        })
     }
 }

@@ -8,7 +8,7 @@ use crate::incident::{TOLERANCE_MS, Topic};
 use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS, Replica, Spans};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
-pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
+pub(crate) const FINDS_ALL_WITHIN_MS: u64 = monitor::GATEWAY_FINDS_WITHIN.as_millis() as u64;
 /// A stop that is inferred from the loss of nodes begins and ends within this time of it.
 const FOLLOWS_WITHIN_MS: u64 = 5_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.

@@ -244,3 +244,18 @@ fn a_page_does_not_have_a_leader_stopped_that_its_gateway_hears_to_be_reached_el
         assert_eq!(observer.remedies(), [(remedy, vec![0])]);
     }
 }
+
+/// Regression test: nodes were "down" because of the proxy of one gateway, while the other gateway reached them.
+#[test]
+fn a_node_is_not_down_if_the_gateways_have_not_missed_it_long_after_the_page_has() {
+    for (read_after, is_down) in [(11, true), (12, false)] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].failure = Some(FailureReason::Status(503));
+        observer.pass(1 + read_after);
+        let recorded = Recorded { present: [(2, observer.now)].into(), ..Recorded::default() };
+        observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
+        observer.pass(10);
+
+        assert_eq!(observer.status().problems[0].fault.is_unreachable(), !is_down);
+    }
+}
