@@ -266,16 +266,17 @@ fn has_kept_from_booking(account: &Incident, witnesses: &[Witness]) -> bool {
         return false;
     }
 
-    // Its gateway has heard of the bookings at the others until it began, and would have noted a further one.
-    let mut earlier = witnesses.iter().filter_map(|witness| witness.incidents.get(&account.topic())).flatten();
-    if earlier.any(|stop| stop.impact == Impact::Continued && stop.ended == Some(account.began)) {
-        return true;
+    // A shorter one leaves no incident in which another gateway would note its bookings.
+    let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
+    if account.lasted_ms(heard_at) < FINDS_ALL_WITHIN_MS {
+        return false;
     }
 
-    // Its gateway may not have heard the others. A shorter one leaves no incident in which another gateway would note its bookings.
-    let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
-    account.lasted_ms(heard_at) >= FINDS_ALL_WITHIN_MS
-        && !witnesses.iter().any(|witness| witness.has_booked_during(account))
+    // Its gateway may not have heard the others.
+    let has_heard_others = witnesses.iter().any(|witness| witness.has_heard_others_in(account));
+    !witnesses.iter().any(|witness| {
+        witness.has_last_booked_during(account) || (!has_heard_others && witness.has_noted_booking_during(account))
+    })
 }
 
 /// Returns an open stop that keeps travellers from booking, although another gateway has found none for a while.

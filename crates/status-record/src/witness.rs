@@ -117,10 +117,23 @@ impl Witness {
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
     }
 
-    /// Returns whether a booking has succeeded here during a stop that another gateway has recorded, as far as the record tells.
-    pub fn has_booked_during(&self, stop: &Incident) -> bool {
+    /// Returns whether a stop is its own, and it would have noted a booking at another gateway, as it did until that began.
+    pub fn has_heard_others_in(&self, stop: &Incident) -> bool {
+        let own = self.incidents.get(&stop.topic()).map_or(&[][..], Vec::as_slice);
+        let before = own.get(own.partition_point(|one| one.span().end < stop.began));
+        before.is_some_and(|one| one.impact == Impact::Continued && one.ended == Some(stop.began))
+            && !self.misses_other_gateway().overlaps(stop.span())
+    }
+
+    /// Returns whether its last booking falls into a stop that another gateway has recorded.
+    pub fn has_last_booked_during(&self, stop: &Incident) -> bool {
+        self.booked_at.is_some_and(|at| narrowed(stop.span()).contains(&at))
+    }
+
+    /// Returns whether one of its incidents shows a booking during such a stop.
+    pub fn has_noted_booking_during(&self, stop: &Incident) -> bool {
         let Range { start, end } = stop.span();
-        let inner = start.saturating_add(TOLERANCE_MS)..end.saturating_sub(TOLERANCE_MS);
+        let inner = narrowed(stop.span());
         // Only a problem that has lasted no longer than the stop shows that its bookings fell into it. The outage of a gateway
         // may be longer: bookings in it show that travellers go around that gateway.
         let is_of_that_time = |one: &Incident| {
@@ -130,9 +143,7 @@ impl Witness {
             began < inner.end && ended > inner.start && (is_no_longer || one.kind == Kind::Gateway)
         };
 
-        let mut incidents = self.incidents.values().flatten();
-        self.booked_at.is_some_and(|at| inner.contains(&at))
-            || incidents.any(|one| one.impact == Impact::Continued && is_of_that_time(one))
+        self.incidents.values().flatten().any(|one| one.impact == Impact::Continued && is_of_that_time(one))
     }
 
     /// Returns whether the node of an incident has failed travellers' calls here in its time.
@@ -232,15 +243,26 @@ pub(crate) fn widened(span: Range<u64>) -> Range<u64> {
     span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS)
 }
 
-/// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked.
+/// Returns a time without its ends, which are not exact.
+fn narrowed(span: Range<u64>) -> Range<u64> {
+    span.start.saturating_add(TOLERANCE_MS)..span.end.saturating_sub(TOLERANCE_MS)
+}
+
+/// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One
+/// with bookings of its own need only fall into that time.
 fn refute_stops(incidents: &mut [Incident]) {
     let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
     let losses: Vec<_> = losses.map(Incident::span).collect();
 
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
-        stop.is_refuted =
-            losses.iter().any(|loss| loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS);
+        let has_caused_it = |loss: &Range<u64>| {
+            let around = widened(loss.clone());
+            let is_within = around.start <= start && end <= around.end;
+            let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
+            is_as_long || (is_within && stop.impact == Impact::Continued)
+        };
+        stop.is_refuted = losses.iter().any(has_caused_it);
     }
 }
 

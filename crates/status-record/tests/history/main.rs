@@ -413,14 +413,16 @@ fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_o
 }
 
 #[test]
-fn a_stop_that_has_begun_anew_after_a_booking_elsewhere_is_not_refuted_by_that_booking() {
-    let mut blind = page(&[(Stopped, 100, 130), (Stopped, 130, 170), (Watched, 1, NOW)], 0);
-    blind.ended[0].booked = true;
-    blind.ended[1].failed = 20;
-    let mut other = page(&[(Gateway, 104, 170), (Watched, 1, NOW)], 0);
-    other.ended[0].booked = true;
+fn a_stop_that_has_begun_anew_is_refuted_by_the_booking_before_it_only_if_its_gateway_has_lost_the_others() {
+    for (of_blind, is_listed) in [(&[][..], true), (&[(Gateway, 135, 170)], false)] {
+        let mut blind = page(&[&[(Stopped, 100, 130), (Stopped, 130, 170), (Watched, 1, NOW)], of_blind].concat(), 0);
+        blind.ended[0].booked = true;
+        blind.ended[1].failed = 20;
+        let mut other = page(&[(Gateway, 104, 170), (Watched, 1, NOW)], 0);
+        other.ended[0].booked = true;
 
-    assert!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 130, 170)));
+        assert_eq!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 130, 170)), is_listed);
+    }
 }
 
 #[test]
