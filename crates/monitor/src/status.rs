@@ -90,7 +90,7 @@ pub struct NodeStatus {
     /// Why its last health check has failed, or why it is lost.
     pub(crate) failure: Option<FailureReason>,
     /// It is known which member it is, and whether its peers reach that.
-    pub(crate) is_named_by_peers: bool,
+    pub is_named_by_peers: bool,
     /// Its peers do not reach it either, so a restart takes nothing from them.
     pub(crate) is_surely_missed: bool,
     /// Others still follow it, so a restart would cost them their leader.

@@ -257,7 +257,8 @@ impl Recorder {
             && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
         let is_probed = match (problem.key, problem.recorded_as) {
             (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),
-            (_, fault) => matches!(fault, Fault::Forbidden | Fault::FailingCalls(Failing::Calls | Failing::Checks)),
+            (Key::Absent(node), Fault::Forbidden) => !moment.status.nodes[node].is_named_by_peers,
+            (_, fault) => matches!(fault, Fault::FailingCalls(Failing::Calls | Failing::Checks)),
         };
         Incident {
             cause,
@@ -337,7 +338,7 @@ impl Open {
         known.clock = new.clock;
         known.is_refuted = new.is_refuted;
         if known.kind == Kind::Unreachable {
-            known.is_probed = new.is_probed;
+            known.is_probed &= new.is_probed;
         }
         if known.kind == Kind::FailingCalls {
             // Pages say by the cause which requests fail now.

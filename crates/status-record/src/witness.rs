@@ -165,7 +165,7 @@ impl Witness {
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
             Kind::Gateway => &[Kind::Stopped],
-            // Its gateway's checks are forbidden, so that one cannot tell whether the node runs.
+            // Its gateway's checks are forbidden and no peer speaks of the node, so that one cannot tell whether the node runs.
             Kind::Unreachable if is_probed => &[],
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // Its gateway has not heard the node itself say so.
