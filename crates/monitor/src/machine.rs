@@ -291,10 +291,6 @@ impl Monitor {
         let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
         let has_just_lost_node = diagnosis.lost_node_at().is_some_and(|at| now.since(at) < LOSS_SHOWS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
-        let unlisted_down = match self.tracks.unlisted_down.problem().map(|problem| problem.fault) {
-            Some(Fault::UnlistedDown { count }) => count,
-            _ => 0,
-        };
         // The peers of a node that returns may elect it before the observer has ceased to call it down.
         let is_down = |node: usize| nodes[node].problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)));
         let leader = diagnosis
@@ -304,7 +300,7 @@ impl Monitor {
         let unlisted_ids = diagnosis.unlisted_members.possible_ids(self.status.unlisted_ids.as_deref());
 
         let mut status = Status {
-            total: nodes.len() - repeated.saturating_sub(unlisted_down),
+            total: nodes.len(),
             nodes,
             problems,
             advice: Vec::new(),
@@ -333,6 +329,7 @@ impl Monitor {
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,
         };
+        status.total -= repeated.saturating_sub(status.unlisted_down());
         status.undecided.extend(diagnosis.unproven_links.iter().map(|&(one, other)| Key::Link(one, other)));
         status.advice = status.find_advice();
         status
