@@ -152,6 +152,10 @@ impl<'a> Diagnosis<'a> {
         if seems_down && evidence.missed_only_here_since().is_some() && !evidence.is_refused() {
             return NEWS_TAKES;
         }
+        // The record may be about to say so too, before an alert has a leader stopped.
+        if problem.fault == Fault::UnreachableLeader && evidence.is_watched() {
+            return HEARSAY_ARRIVES_WITHIN;
+        }
         if !self.has_reports || self.peers.reached[node].is_some() {
             return CONFIRMED_AFTER;
         }
