@@ -181,8 +181,12 @@ impl History {
 
     /// Returns whether the gateways, which have no such incident, know better than the browser.
     fn refutes(&self, own: &Incident, gateway_outages: &Spans) -> bool {
-        if own.is_open() || !own.note.is_empty() {
+        if !own.note.is_empty() {
             return false;
+        }
+        if own.is_open() {
+            // The page has called that stop failing bookings.
+            return own.kind == Kind::FailingBookings && self.stop_at_one_gateway.is_some();
         }
 
         let was_watched = |node: &String| self.watched_nodes.get(node).is_some_and(|times| times.covers(own.span()));

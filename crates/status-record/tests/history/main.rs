@@ -402,6 +402,10 @@ fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_o
         blind.open[0].failed = 20;
         let history = history(&[&of_page(blind), &gateway(&[of_other, &[(Watched, 1, NOW)]].concat())]);
 
+        let of_page = Incident::new(FailingBookings, Vec::new(), 900_000);
+        let listed = history.with_browser(&[of_page]).open().count();
+        assert_eq!(listed == 1, of_other.is_empty(), "the page does not list it a second time");
+
         let observations = history.observations(&words("a b c"), None, NOW * 1_000, Timestamp::from_millis(500_000));
         let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
         experience.failures.map(|failures| failures.attempts)
