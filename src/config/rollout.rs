@@ -94,9 +94,13 @@ impl Rollout {
         Decision::Adopt
     }
 
+    pub fn has_edition(&self, edition: &str) -> bool {
+        self.present.edition() == Some(edition)
+    }
+
     /// Records the edition that a response has named. Returns whether that is a reason to read the file now.
     pub fn see_edition(&mut self, edition: &str, now: Timestamp) -> bool {
-        if self.present.edition() == Some(edition) {
+        if self.has_edition(edition) {
             self.served_at = now;
             return false;
         }

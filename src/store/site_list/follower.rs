@@ -251,7 +251,9 @@ impl SiteList {
             self.read_now();
         }
 
-        let Some(id) = missing.map(Arc::<str>::from) else { return };
+        // A gateway with the list of this page was asked by a name from the list before.
+        let has_same_list = self.state.read_value().rollout.has_edition(edition);
+        let Some(id) = missing.filter(|_| !has_same_list).map(Arc::<str>::from) else { return };
         self.in_doubt.write().insert(Arc::clone(&id), now);
         let end_doubt = move || {
             if self.in_doubt.try_with_untracked(|all| all.get(&id) == Some(&now)) == Some(true) {
