@@ -227,7 +227,10 @@ fn a_page_does_not_have_a_leader_stopped_that_its_gateway_hears_to_be_reached_el
         let recorded = Recorded { reached_elsewhere: reached_elsewhere.into_iter().collect(), ..Recorded::default() };
         observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
         observer.nodes[0].failure = Some(FailureReason::TimedOut);
-        for _ in 0..15 {
+        for second in 0..15 {
+            let is_confirmed = observer.status().problem(Key::Absent(0)).is_some_and(|absence| absence.is_confirmed);
+            assert_eq!(is_confirmed, second > 11, "at {second} s");
+
             let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
             let report = PeerReport {
                 term: Some(1),
