@@ -22,8 +22,6 @@ texts! {
             Counted { one: t("{0} est instable"), many: t("{0} sont instables") },
             Counted { one: t("{0} is unstable"), many: t("{0} are unstable") };
         by_gateway: Template<1> = t("La passerelle n’atteint pas {0}"), t("The gateway cannot reach {0}");
-        forbidden: Template<1> =
-            t("Les contrôles de santé sont interdits pour {0}"), t("Health checks are forbidden for {0}");
         link: Template<1> = t("La liaison entre {0} est coupée"), t("The link between {0} is cut");
         several_links: Template<1> =
             t("Plusieurs liaisons entre {0} sont coupées"), t("Several links between {0} are cut");
@@ -97,7 +95,6 @@ texts! {
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_bookings = "des réservations échouent", "fails bookings";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
-        row_forbidden = "contrôles de santé interdits", "health checks forbidden";
         row_from_here = "injoignable d’ici", "unreachable from here";
         row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";
         row_twice = "listé deux fois", "listed twice";

@@ -102,7 +102,7 @@ pub(crate) fn findings(status: &Status) -> Vec<Finding> {
     for cut in &network.cuts {
         all.push(Finding::Cut { from: Party::Node(cut.from), to: cut.to, back: cut.is_one_way });
     }
-    for to in nodes_with(|fault| matches!(fault, Fault::Unreachable { .. } | Fault::Forbidden)) {
+    for to in nodes_with(|fault| matches!(fault, Fault::Unreachable { .. })) {
         all.push(Finding::Cut { from: Party::Browser, to, back: false });
     }
     for problem in &status.problems {

@@ -86,7 +86,8 @@ pub enum Fault {
     Unreachable {
         by_gateway: bool,
     },
-    /// Its health checks are not let through, which says nothing about whether it runs. No peer misses it.
+    /// Its health checks are not let through, which says nothing about whether it runs. No peer misses it. Only a
+    /// gateway finds this, because a page's check passes with any 4xx.
     Forbidden,
     /// Nobody can connect to the node, but its heartbeats go out. It goes on leading, so no other node is elected.
     UnreachableLeader,

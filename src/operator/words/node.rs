@@ -70,9 +70,8 @@ fn describe(problem: &Problem, lasted: &dyn Fn(&Problem) -> String) -> String {
     let text = problems();
     match problem.fault {
         Fault::Down(_) => monitor().down_for.fill([&lasted(problem)]),
-        Fault::Unreachable { by_gateway: true } => text.row_by_gateway.to_owned(),
+        Fault::Unreachable { by_gateway: true } | Fault::Forbidden => text.row_by_gateway.to_owned(),
         Fault::Unreachable { by_gateway: false } => text.row_from_here.to_owned(),
-        Fault::Forbidden => text.row_forbidden.to_owned(),
         Fault::UnreachableLeader => text.row_unreachable_leader.to_owned(),
         Fault::CutOff => maintenance().cut_off.to_owned(),
         Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => text.row_failing.to_owned(),
@@ -150,7 +149,6 @@ mod tests {
             (Fault::Down(None), "down for 9 s"),
             (Fault::Unreachable { by_gateway: true }, "unreachable for the gateway"),
             (Fault::Unreachable { by_gateway: false }, "unreachable from here"),
-            (Fault::Forbidden, "health checks forbidden"),
             (Fault::UnreachableLeader, "unreachable, but still leads"),
             (Fault::CutOff, "cut off from the majority"),
             (Fault::FailingCalls(Failing::Calls), "fails requests"),

@@ -191,9 +191,10 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::FailingBookings { .. } => record().failing.to_owned(),
         Fault::Down(_) => about(text.down, nodes),
         Fault::UnlistedDown { count } => problems().unlisted_down.of(count).number(count as u64),
-        Fault::Unreachable { by_gateway: true } => problems().by_gateway.fill([&with_article(nodes)]),
+        Fault::Unreachable { by_gateway: true } | Fault::Forbidden => {
+            problems().by_gateway.fill([&with_article(nodes)])
+        }
         Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
-        Fault::Forbidden => problems().forbidden.fill([&with_article(nodes)]),
         Fault::UnreachableLeader => problems().unreachable_leader.sentence([&with_article(nodes)]),
         Fault::CutOff => about(text.apart, nodes),
         Fault::FailingCalls(failing) => about(what_fails(failing), nodes),
@@ -407,7 +408,6 @@ mod tests {
             (Key::Stopped, Fault::Stopped, ""),
             (Key::Absent(1), Fault::Unreachable { by_gateway: true }, "The gateway cannot reach node 1."),
             (Key::Absent(1), Fault::Unreachable { by_gateway: false }, "Node 1 cannot be reached from here."),
-            (Key::Absent(1), Fault::Forbidden, "Health checks are forbidden for node 1."),
             (Key::Absent(1), Fault::UnreachableLeader, "Node 1 cannot be reached, but still leads."),
             (Key::UnlistedDown, Fault::UnlistedDown { count: 2 }, "2 members that are not in the list are down."),
             (Key::CutOff(1), Fault::CutOff, "Node 1 is cut off from the majority."),
