@@ -231,16 +231,7 @@ fn a_page_does_not_have_a_leader_stopped_that_its_gateway_hears_to_be_reached_el
             let is_confirmed = observer.status().problem(Key::Absent(0)).is_some_and(|absence| absence.is_confirmed);
             assert_eq!(is_confirmed, second > 11, "at {second} s");
 
-            let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
-            let report = PeerReport {
-                term: Some(1),
-                leader: Some(0),
-                quorum: Some(true),
-                size: 3,
-                tests,
-                ..PeerReport::default()
-            };
-            observer.nodes[1..].iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
+            observer.let_followers_miss_leader();
             observer.pass(1);
         }
 

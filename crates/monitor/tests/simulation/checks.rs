@@ -341,16 +341,7 @@ fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches
         observer.nodes[0].failure = REFUSED;
         observer.nodes[0].is_reached_elsewhere = is_reached_elsewhere;
         for _ in 0..20 {
-            let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
-            let report = PeerReport {
-                term: Some(1),
-                leader: Some(0),
-                quorum: Some(true),
-                size: 3,
-                tests,
-                ..PeerReport::default()
-            };
-            observer.nodes[1..].iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
+            observer.let_followers_miss_leader();
             observer.pass(1);
         }
 

@@ -1,7 +1,7 @@
 //! An observer that checks three nodes every second. A test says how each of them answers.
 
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
-use monitor::{Monitor, NodeFacts, Observation, Remedy, Reply, Status};
+use monitor::{Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, Status};
 
 use crate::page::SECOND;
 
@@ -69,6 +69,14 @@ impl Observer {
             }
             self.monitor.handle(observations, self.now);
         }
+    }
+
+    /// Has both followers report that they hear node 0 lead, and have just failed to reach it.
+    pub fn let_followers_miss_leader(&mut self) {
+        let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: self.now }];
+        let report =
+            PeerReport { term: Some(1), leader: Some(0), quorum: Some(true), size: 3, tests, ..PeerReport::default() };
+        self.nodes[1..].iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
     }
 
     /// Returns the number of checks after which something holds; `None` if it does not within 100.
