@@ -224,14 +224,31 @@ impl Tab {
 
 /// Notes that a page is watching the open incidents. Returns an incident for the time in which none was.
 pub(super) fn unwatched_time(all: &[Incident], now_ms: u64) -> Option<Incident> {
-    let opened_ms = all.iter().find(|one| one.is_open() && !is_episode(one.kind))?.began;
-    let watched_ms = keys::WATCHED_UNTIL.read().and_then(|ms| ms.parse::<u64>().ok());
-    if watched_ms.is_none_or(|ms| ms.abs_diff(now_ms) >= SHORTEST_GAP_MS / 5) {
-        keys::WATCHED_UNTIL.write(&now_ms.to_string());
-    }
+    let stored_ms = keys::WATCHED_UNTIL.read().and_then(|ms| ms.parse::<u64>().ok());
+    let mut watched_ms = stored_ms;
+    let gap = watch(all, &mut watched_ms, now_ms);
 
-    let from_ms = watched_ms.filter(|ms| *ms >= opened_ms && now_ms.saturating_sub(*ms) >= SHORTEST_GAP_MS)?;
-    Some(Incident { ended: Some(now_ms), ..Incident::new(Kind::Unwatched, Vec::new(), from_ms) })
+    match watched_ms {
+        _ if watched_ms == stored_ms => {}
+        Some(ms) => keys::WATCHED_UNTIL.write(&ms.to_string()),
+        None => keys::WATCHED_UNTIL.remove(),
+    }
+    gap
+}
+
+/// Moves on the time until which the open incidents were watched, and returns the gap since then.
+fn watch(all: &[Incident], watched_ms: &mut Option<u64>, now_ms: u64) -> Option<Incident> {
+    let Some(open) = all.iter().find(|one| one.is_open() && !is_episode(one.kind)) else {
+        // The next incident may be dated before this time, although a page has been watching all along.
+        *watched_ms = None;
+        return None;
+    };
+
+    let from_ms = watched_ms.filter(|ms| *ms >= open.began && now_ms.saturating_sub(*ms) >= SHORTEST_GAP_MS);
+    if watched_ms.is_none_or(|ms| ms.abs_diff(now_ms) >= SHORTEST_GAP_MS / 5) {
+        *watched_ms = Some(now_ms);
+    }
+    Some(Incident { ended: Some(now_ms), ..Incident::new(Kind::Unwatched, Vec::new(), from_ms?) })
 }
 
 /// Returns all that is stored, for test scripts.
@@ -265,6 +282,27 @@ fn now_ms() -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Returns the gaps that are found by looks at these seconds. Each comes with the beginning of the open incident, if any.
+    fn gaps(looks: &[(u64, Option<u64>)]) -> Vec<(u64, u64)> {
+        let mut watched_ms = None;
+        let look = |(second, began): &(u64, Option<u64>)| {
+            let open = began.map(|began| Incident::new(Kind::Down, vec!["a".into()], began * 1_000));
+            watch(open.as_slice(), &mut watched_ms, second * 1_000)
+        };
+        looks.iter().filter_map(look).map(|gap| (gap.began / 1_000, gap.span().end / 1_000)).collect()
+    }
+
+    #[test]
+    fn ten_seconds_without_a_look_at_an_open_incident_were_not_watched() {
+        assert_eq!(gaps(&[(100, Some(90)), (109, Some(90)), (119, Some(90)), (120, Some(90))]), [(109, 119)]);
+    }
+
+    /// Regression test: a node that turned out to be unstable made the calm time since its last outage "not watched".
+    #[test]
+    fn the_time_between_two_incidents_was_watched_although_the_second_is_dated_before_it() {
+        assert_eq!(gaps(&[(100, Some(90)), (101, None), (130, Some(90))]), []);
+    }
 
     #[test]
     fn the_recording_tab_takes_nothing_but_notes_from_the_others() {
