@@ -349,6 +349,11 @@ impl Evidence {
         self.reached_elsewhere_since.is_some_and(|at| now.since(at) >= NEWS_TAKES)
     }
 
+    /// Returns whether that is so, or a page has read that its own gateways have found it so.
+    pub fn is_reached_elsewhere(&self, now: Timestamp) -> bool {
+        self.is_missed_only_here(now) || (self.contact == Contact::Lost && self.on_record.is_reached_elsewhere)
+    }
+
     pub fn missed_only_here_since(&self) -> Option<Timestamp> {
         self.reached_elsewhere_since
     }

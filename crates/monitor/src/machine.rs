@@ -454,8 +454,7 @@ impl Monitor {
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
-            is_missed_only_here: evidence.is_missed_only_here(self.lookout.now)
-                || (contact == Contact::Lost && self.tracks.on_record(node).is_reached_elsewhere),
+            is_missed_only_here: evidence.is_reached_elsewhere(self.lookout.now),
             was_missed_only_here: evidence.was_missed_only_here(self.lookout.now),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.peers.sole_tester(node),

@@ -33,12 +33,12 @@ pub enum Observation {
 pub struct Recorded {
     /// The problems that they have confirmed, each with its beginning.
     pub problems: BTreeMap<Key, Timestamp>,
-    /// The nodes that are known to run, although no gateway of this page reaches them. Any other absent one is down.
+    /// Of the nodes whose absence is among them, those that are known to run. Any other one is down.
     pub unreachable: BTreeSet<usize>,
-    /// Those of them that a gateway reaches to which this page has no way.
+    /// The nodes that only a gateway reaches to which this page has no way. They are unreachable too.
     pub reached_elsewhere: BTreeSet<usize>,
-    /// The nodes that they watch, and whose absence they do not have, each with the time at which that was read.
-    pub present: BTreeMap<usize, Timestamp>,
+    /// The nodes that they watch, and whose absence they do not have.
+    pub present: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
@@ -46,6 +46,8 @@ pub struct Recorded {
     pub stops_recur: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,
+    /// When the page has read all this.
+    pub read_at: Timestamp,
 }
 
 /// What the gateways have on record about one node.
@@ -61,13 +63,14 @@ pub(crate) struct OnRecord {
 
 impl Recorded {
     pub(crate) fn of_node(&self, node: usize) -> OnRecord {
-        let is_unreachable = self.unreachable.contains(&node);
+        let is_reached_elsewhere = self.reached_elsewhere.contains(&node);
+        let is_unreachable = is_reached_elsewhere || self.unreachable.contains(&node);
         OnRecord {
             is_watched: true,
             is_down: self.problems.contains_key(&Key::Absent(node)) && !is_unreachable,
             is_unreachable,
-            is_reached_elsewhere: self.reached_elsewhere.contains(&node),
-            present_at: self.present.get(&node).copied(),
+            is_reached_elsewhere,
+            present_at: self.present.contains(&node).then_some(self.read_at),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

@@ -23,7 +23,7 @@ impl History {
         let ago = |ms: u64| now.saturating_sub(Duration::from_millis(ms));
         let positions = Positions::of(keys);
 
-        let mut recorded = Recorded::default();
+        let mut recorded = Recorded { read_at: now, ..Recorded::default() };
         let mut experience = Experience::default();
         for incident in self.open() {
             let nodes = positions.of_subject(incident);
@@ -45,9 +45,7 @@ impl History {
             failing.map(|one| Failures { since: ago(one.lasted_ms(now_ms)), attempts: one.failed_attempts });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
-        recorded.unreachable.extend(&recorded.reached_elsewhere);
-
-        recorded.present.extend(self.present_nodes(keys, now_ms).map(|node| (node, now)));
+        recorded.present.extend(self.present_nodes(keys, now_ms));
 
         for cut in &self.recurring_links {
             if let [one, other] = positions.of_subject(cut)[..] {

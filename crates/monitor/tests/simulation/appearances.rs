@@ -224,10 +224,12 @@ fn no_restart_is_advised_while_the_silent_nodes_may_be_a_majority_together_with_
 fn a_page_does_not_have_a_leader_stopped_that_its_gateway_hears_to_be_reached_elsewhere() {
     for (reached_elsewhere, remedy) in [(None, Remedy::Stop), (Some(0), Remedy::RepairLink)] {
         let mut observer = Observer::settled();
-        let recorded = Recorded { reached_elsewhere: reached_elsewhere.into_iter().collect(), ..Recorded::default() };
-        observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
         observer.nodes[0].failure = Some(FailureReason::TimedOut);
         for second in 0..15 {
+            let reached_elsewhere = reached_elsewhere.filter(|_| second >= 10).into_iter().collect();
+            let recorded = Recorded { reached_elsewhere, ..Recorded::default() };
+            observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
+
             let is_confirmed = observer.status().problem(Key::Absent(0)).is_some_and(|absence| absence.is_confirmed);
             assert_eq!(is_confirmed, second > 11, "at {second} s");
 
@@ -246,7 +248,7 @@ fn a_node_is_not_down_if_the_gateways_have_not_missed_it_long_after_the_page_has
         let mut observer = Observer::settled();
         observer.nodes[2].failure = Some(FailureReason::Status(503));
         observer.pass(1 + read_after);
-        let recorded = Recorded { present: [(2, observer.now)].into(), ..Recorded::default() };
+        let recorded = Recorded { present: [2].into(), read_at: observer.now, ..Recorded::default() };
         observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
         observer.pass(10);
 

@@ -370,7 +370,7 @@ fn a_node_that_only_the_gateway_of_a_page_misses_is_unreachable_for_that_page() 
     let observations = history(&[&blind]).observations(&words("a b c"), None, NOW * 1_000, Default::default());
 
     let [_, monitor::Observation::Recorded(Some(recorded))] = &observations[..] else { panic!("{observations:?}") };
-    assert_eq!((&recorded.problems, &recorded.unreachable), (&[].into(), &[1].into()));
+    assert_eq!((&recorded.problems, &recorded.reached_elsewhere), (&[].into(), &[1].into()));
 }
 
 /// Regression test: travellers reached only the gateway that reached no node, and the list said that bookings had continued.
