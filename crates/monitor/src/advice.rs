@@ -182,9 +182,12 @@ impl Status {
 
     fn remedy_for_absence(&self, node: usize, fault: Fault, majority: Majority) -> Remedy {
         let status = &self.nodes[node];
+        // Until its absence is confirmed, another gateway may turn out to take bookings through it.
+        let is_confirmed = self.problem(Key::Absent(node)).is_some_and(|absence| absence.is_confirmed);
+        let is_missed_everywhere = is_confirmed && !status.is_disputed && !status.is_missed_only_here;
         match (fault, status.failure) {
             // The others elect a leader as soon as it is silent.
-            (Fault::UnreachableLeader, _) if majority.can_elect && !status.is_missed_only_here => Remedy::Stop,
+            (Fault::UnreachableLeader, _) if majority.can_elect && is_missed_everywhere => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             _ if fault.is_unreachable() || status.is_missed_only_here => Remedy::RepairLink,
             // It may be loading its data, which a restart would begin anew.
@@ -193,7 +196,8 @@ impl Status {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
                 let is_spare = majority.is_dependable && status.is_member && !status.is_followed;
-                let is_harmless = has_nothing_to_lose || status.is_surely_missed || is_spare;
+                let is_abandoned = status.is_surely_missed && !status.is_followed;
+                let is_harmless = has_nothing_to_lose || is_abandoned || is_spare;
                 if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,

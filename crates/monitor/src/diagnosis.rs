@@ -152,7 +152,7 @@ impl<'a> Diagnosis<'a> {
         if seems_down && evidence.missed_only_here_since().is_some() && !evidence.is_refused() {
             return NEWS_TAKES;
         }
-        // The record may be about to say so too, before an alert has a leader stopped.
+        // The record may be about to say so too, before the advice has a leader stopped.
         if problem.fault == Fault::UnreachableLeader && evidence.is_watched() {
             return HEARSAY_ARRIVES_WITHIN;
         }

@@ -456,6 +456,7 @@ impl Monitor {
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
             is_missed_only_here: evidence.is_reached_elsewhere(self.lookout.now),
             was_missed_only_here: evidence.was_missed_only_here(self.lookout.now),
+            is_disputed: evidence.missed_only_here_since().is_some(),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),

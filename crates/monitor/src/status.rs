@@ -83,6 +83,8 @@ pub struct NodeStatus {
     pub is_missed_only_here: bool,
     /// Another gateway has reached it for all the time that this one has not.
     pub was_missed_only_here: bool,
+    /// Another gateway says that it reaches it, which may yet turn out to be old news.
+    pub(crate) is_disputed: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
@@ -91,7 +93,7 @@ pub struct NodeStatus {
     pub(crate) failure: Option<FailureReason>,
     /// It is known which member it is, and whether its peers reach that.
     pub is_named_by_peers: bool,
-    /// Its peers do not reach it either, so a restart takes nothing from them.
+    /// Its peers do not reach it either.
     pub(crate) is_surely_missed: bool,
     /// Others still follow it, so a restart would cost them their leader.
     pub(crate) is_followed: bool,

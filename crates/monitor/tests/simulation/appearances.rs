@@ -231,7 +231,10 @@ fn a_page_does_not_have_a_leader_stopped_that_its_gateway_hears_to_be_reached_el
             observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
 
             let is_confirmed = observer.status().problem(Key::Absent(0)).is_some_and(|absence| absence.is_confirmed);
+            let is_to_be_ended =
+                observer.remedies().iter().any(|(one, _)| matches!(one, Remedy::Stop | Remedy::Restart));
             assert_eq!(is_confirmed, second > 11, "at {second} s");
+            assert_eq!(is_to_be_ended, is_confirmed && remedy == Remedy::Stop, "at {second} s");
 
             observer.let_followers_miss_leader();
             observer.pass(1);

@@ -339,10 +339,12 @@ fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches
     for (is_reached_elsewhere, remedy) in [(false, Remedy::Stop), (true, Remedy::RepairLink)] {
         let mut observer = Observer::settled();
         observer.nodes[0].failure = REFUSED;
-        observer.nodes[0].is_reached_elsewhere = is_reached_elsewhere;
-        for _ in 0..20 {
+        for second in 0..20 {
+            // The word of the other gateway takes a moment to arrive.
+            observer.nodes[0].is_reached_elsewhere = is_reached_elsewhere && second >= 3;
             observer.let_followers_miss_leader();
             observer.pass(1);
+            assert!(remedy == Remedy::Stop || !observer.remedies().contains(&(Remedy::Stop, vec![0])), "at {second} s");
         }
 
         assert_eq!(observer.remedies(), [(remedy, vec![0])]);
