@@ -67,8 +67,8 @@ impl Run {
         let is_foreign = monitor::of_other_cluster(&clusters);
         let entry = |node: usize| {
             let id = healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]);
-            let is_anonymous = healths[node].last_report.id.is_none() && healths[node].facts.has_passed();
-            Listed { id, address: None, is_nameless: id.is_none() && !is_anonymous, is_anonymous }
+            let (has_no_id, answers) = (healths[node].last_report.id.is_none(), healths[node].facts.has_passed());
+            Listed { id, address: None, is_nameless: has_no_id && !answers, is_anonymous: has_no_id && answers }
         };
         let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
@@ -317,6 +317,23 @@ mod tests {
         assert_eq!(problems, [(Key::Misconfigured(2), Fault::OtherCluster)]);
         assert_eq!(status.nodes_where(|node| node.maintenance.is_some()), [1]);
         assert_eq!(observer.ids(), [Some("0".into()), Some("1".into()), None]);
+    }
+
+    /// Regression test: the log only said to correct the list, because the foreign node was taken for the dead member.
+    #[test]
+    fn a_dead_member_is_missed_although_another_cluster_answers_at_its_address() {
+        let nodes = nodes("http://a http://b http://c");
+        for (id, cluster) in ["ours", "ours", "theirs"].into_iter().enumerate() {
+            nodes[id].hear(&[Some(json!({ "nodeId": id, "clusterId": cluster }))]);
+        }
+        let peers = json!([{ "nodeId": 1, "state": "correct" }, { "nodeId": 2, "state": "faulty" }]);
+        let view = Response::new(json!({ "nodeId": 0, "peers": peers }));
+        *locked(&nodes[0].view) = Some(View::new(Some(view), clock::now()));
+
+        let mut observer = Observer::new(None);
+        observer.review(&nodes, &[]);
+        let faults: Vec<Fault> = observer.status().problems.iter().map(|problem| problem.fault).collect();
+        assert_eq!(faults, [Fault::UnlistedDown { count: 1 }, Fault::OtherCluster]);
     }
 
     #[test]
