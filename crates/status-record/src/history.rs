@@ -212,7 +212,7 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
     let mut seen = Vec::new();
     for witness in witnesses {
         let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
-        for account in witness.incidents.get(topic).into_iter().flatten().filter(|one| !one.is_refuted) {
+        for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
             if account.is_time_uncertain || has_met_travellers(account, witnesses) {
                 seen.push(account.span());
             } else {
@@ -289,7 +289,7 @@ fn stop_at_one_gateway(witnesses: &[Witness]) -> Option<&Incident> {
     let lately = heard_at.saturating_sub(FINDS_ALL_WITHIN_MS)..OPEN;
 
     let topic = (Kind::Stopped, Vec::new());
-    let stops = witnesses.iter().filter_map(|witness| witness.incidents.get(&topic)).flatten();
+    let stops = witnesses.iter().flat_map(|witness| witness.incidents_of(&topic));
     stops.filter(|stop| stop.is_open() && !stop.is_refuted).find(|stop| {
         has_kept_from_booking(stop, witnesses) && refutations(&topic, Claim::of(stop), witnesses).covers(lately.clone())
     })

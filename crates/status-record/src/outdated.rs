@@ -1,7 +1,7 @@
 //! A gateway that loses sight of a node, or of the majority, keeps some entries open, because it cannot see their end. Such an
 //! entry is outdated as soon as another gateway sees that it is not so.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::incident::{TOLERANCE_MS, Topic};
@@ -16,31 +16,34 @@ const HIDING: [Kind; 4] = [Kind::Down, Kind::Unreachable, Kind::FailingCalls, Ki
 
 /// Notes in each witness when its entries were outdated.
 pub(crate) fn mark(witnesses: &mut [Witness]) {
-    let mut denials: BTreeMap<Topic, Spans> = BTreeMap::new();
-    for topic in witnesses.iter().flat_map(|witness| witness.incidents.keys()) {
-        if REPORTED.contains(&topic.0) && !denials.contains_key(topic) {
-            denials.insert(topic.clone(), witnesses.iter().flat_map(|witness| denials_of(witness, topic)).collect());
-        }
+    if witnesses.len() < 2 {
+        return;
     }
 
-    for witness in witnesses {
-        for (topic, denied) in &denials {
-            let outdated = outdated_times(witness, topic, denied);
+    let recorded = witnesses.iter().flat_map(|witness| witness.incidents.keys());
+    let topics: BTreeSet<Topic> =
+        failover::sort::collect(recorded.filter(|topic| REPORTED.contains(&topic.0)).cloned());
+    for topic in topics {
+        let blind: Vec<Spans> = witnesses.iter().map(|witness| blind_times(witness, &topic)).collect();
+        let denials = witnesses.iter().zip(&blind).flat_map(|(witness, blind)| denials_of(witness, &topic, blind));
+        let denied: Spans = denials.collect();
+
+        for (witness, blind) in witnesses.iter_mut().zip(&blind) {
+            let outdated = outdated_times(witness, &topic, blind, &denied);
             witness.outdated.insert(topic.clone(), outdated);
         }
     }
 }
 
 /// Returns when a gateway would have recorded a topic, and has not.
-fn denials_of(witness: &Witness, topic: &Topic) -> Vec<Range<u64>> {
-    let sighted = witness.attentive.without(&blind_times(witness, topic));
-    let denials = sighted.without(&witness.times_of(topic).collect());
+fn denials_of(witness: &Witness, topic: &Topic, blind: &Spans) -> Vec<Range<u64>> {
+    let denials = witness.attentive.without(blind).without(&witness.times_of(topic).collect());
     denials.iter().collect()
 }
 
 /// Returns the times from the first denial of an entry until its gateway has its sight again.
-fn outdated_times(witness: &Witness, topic: &Topic, denied: &Spans) -> Spans {
-    let blind: Spans = blind_times(witness, topic).iter().map(widened).collect();
+fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Spans) -> Spans {
+    let blind: Spans = blind.iter().map(widened).collect();
 
     let mut outdated = Vec::new();
     for entry in witness.times_of(topic) {
@@ -60,7 +63,7 @@ fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
     let topics = hiding.chain([(Kind::Stopped, Vec::new())]);
     let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
 
-    let watching = witness.runs.iter().filter(|run| nodes.iter().all(|node| run.nodes.contains(node)));
+    let watching = witness.runs.iter().filter(|run| run.watches(nodes));
     blind.extend(watching.map(|run| run.span.clone()).collect::<Spans>().gaps(0..OPEN).iter());
     blind.into_iter().collect()
 }

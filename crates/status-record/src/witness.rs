@@ -38,6 +38,12 @@ pub(crate) struct Run {
     pub nodes: BTreeSet<String>,
 }
 
+impl Run {
+    pub fn watches(&self, nodes: &[String]) -> bool {
+        nodes.iter().all(|node| self.nodes.contains(node))
+    }
+}
+
 /// What it depends on, besides its topic, when an account of an incident is refuted.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Claim<'a> {
@@ -119,7 +125,7 @@ impl Witness {
 
     /// Returns whether a stop is its own, and it would have noted a booking at another gateway, as it did until that began.
     pub fn has_heard_others_in(&self, stop: &Incident) -> bool {
-        let own = self.incidents.get(&stop.topic()).map_or(&[][..], Vec::as_slice);
+        let own = self.incidents_of(&stop.topic());
         let before = own.get(own.partition_point(|one| one.span().end < stop.began));
         before.is_some_and(|one| one.impact == Impact::Continued && one.ended == Some(stop.began))
             && !self.misses_other_gateway().overlaps(stop.span())
@@ -148,14 +154,9 @@ impl Witness {
 
     /// Returns whether the node of an incident has failed travellers' calls here in its time.
     pub fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
-        let failures = self.incidents.get(&(Kind::FailingCalls, incident.subject.clone()));
-        failures
-            .into_iter()
-            .flatten()
-            .filter(|one| !one.is_probed)
-            .map(Incident::span)
-            .collect::<Spans>()
-            .overlaps(incident.span())
+        let failures = self.incidents_of(&(Kind::FailingCalls, incident.subject.clone()));
+        let of_travellers: Spans = failures.iter().filter(|one| !one.is_probed).map(Incident::span).collect();
+        of_travellers.overlaps(incident.span())
     }
 
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
@@ -201,15 +202,14 @@ impl Witness {
     fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
         let topics = [Kind::Maintenance, Kind::Unreachable].map(|kind| (kind, nodes.to_vec()));
         let outdated = topics.iter().filter_map(|topic| self.outdated.get(topic)).flat_map(Spans::iter);
-        let forbidden = self.incidents.get(&topics[1]).into_iter().flatten().filter(|one| one.is_probed);
+        let forbidden = self.incidents_of(&topics[1]).iter().filter(|one| one.is_probed);
         outdated.chain(forbidden.map(Incident::span)).collect()
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has
     /// `counted_from` an earlier time. It continues its count over a short pause.
     fn unaware_of(&self, nodes: &[String], counted_from: u64) -> impl Iterator<Item = Range<u64>> {
-        let (with, without): (Vec<_>, Vec<_>) =
-            self.runs.iter().partition(|run| nodes.iter().all(|node| run.nodes.contains(node)));
+        let (with, without): (Vec<_>, Vec<_>) = self.runs.iter().partition(|run| run.watches(nodes));
         let counts: Spans =
             with.iter().map(|run| run.span.start..run.span.end.saturating_add(RESUMED_WITHIN_MS)).collect();
 
@@ -218,9 +218,13 @@ impl Witness {
         without.into_iter().map(|run| run.span.clone()).chain(counting)
     }
 
+    pub fn incidents_of(&self, topic: &Topic) -> &[Incident] {
+        self.incidents.get(topic).map_or(&[], Vec::as_slice)
+    }
+
     /// Returns when it has had an incident of this topic.
     pub fn times_of(&self, topic: &Topic) -> impl Iterator<Item = Range<u64>> + use<'_> {
-        self.incidents.get(topic).into_iter().flatten().map(Incident::span)
+        self.incidents_of(topic).iter().map(Incident::span)
     }
 
     /// Returns about when it has recorded the outage of another gateway.
