@@ -139,18 +139,10 @@ impl Recorder {
             }
 
             match found.remove(&topic) {
-                Some(new) if open.is_replaced_by(&new.incident) => {
-                    let end = new.incident.announced.and(Some(End::Unseen));
-                    ended.push(open.end(new.incident.began, end));
-                    found.insert(topic, new);
-                    continue;
-                }
                 Some(mut new) => {
-                    if let Some(at) = self.stopped_anew_at(&open.incident, moment) {
-                        new.incident.began = at;
-                        open.incident.failed_attempts =
-                            open.incident.failed_attempts.saturating_sub(self.failures_since(at));
-                        ended.push(open.end(at, None));
+                    if self.separate(&mut open, &mut new.incident, moment) {
+                        let end = new.incident.announced.and(Some(End::Unseen));
+                        ended.push(open.end(new.incident.began, end));
                         found.insert(topic, new);
                         continue;
                     }
@@ -191,6 +183,14 @@ impl Recorder {
             self.failures.pop_front();
         }
         self.failures.push_back((now_ms, failed));
+    }
+
+    /// Returns whether `new` is another incident than the `open` one of its topic, which then ends when that begins.
+    fn separate(&self, open: &mut Open, new: &mut Incident, moment: &Moment<'_>) -> bool {
+        let Some(at) = self.stopped_anew_at(&open.incident, moment) else { return open.is_replaced_by(new) };
+        new.began = at;
+        open.incident.failed_attempts = open.incident.failed_attempts.saturating_sub(self.failures_since(at));
+        true
     }
 
     /// A stop in which people book through other gateways is not listed. If they cease to, another entry begins with the last of
@@ -316,7 +316,7 @@ impl Recorder {
 }
 
 impl Open {
-    /// Returns whether `new`, which has the same topic, is another incident.
+    /// Returns whether `new`, which has the same topic, is another maintenance, or is dated by another clock.
     fn is_replaced_by(&self, new: &Incident) -> bool {
         let known = &self.incident;
         let is_next_maintenance = known.announced.zip(new.announced).is_some_and(|(known, new)| known != new);
@@ -337,13 +337,12 @@ impl Open {
         }
         known.clock = new.clock;
         known.is_refuted = new.is_refuted;
-        if known.kind == Kind::Unreachable {
+        if matches!(known.kind, Kind::Unreachable | Kind::FailingCalls) {
             known.is_probed &= new.is_probed;
         }
         if known.kind == Kind::FailingCalls {
             // Pages say by the cause which requests fail now.
             known.cause = new.cause;
-            known.is_probed &= new.is_probed;
         }
 
         known.began = known.began.min(new.announced.unwrap_or(known.began));
