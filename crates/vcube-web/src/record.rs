@@ -29,7 +29,8 @@ pub struct Record {
     content: Arc<Mutex<Content>>,
     clock: RecordClock,
     recorder: Recorder,
-    /// When a booking last succeeded through this process.
+    /// When a booking last succeeded through this process, to date it anew after an adjustment of the clock. Dating the ledger's
+    /// time at every review would let it drift against the entries, which the slewing of the clock does not move.
     booked_at: Option<Timestamp>,
     writer: Option<Writer>,
 }
