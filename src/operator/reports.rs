@@ -123,10 +123,15 @@ fn observed(operator: Operator, nodes: &[usize]) -> Vec<ObservedNode> {
     let handles = nodes.iter().filter_map(|index| operator.cluster.node(*index));
     let mut observed: Vec<_> = handles.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect();
 
+    let lacks_id = |node: &ObservedNode| node.id.is_none() && !node.state.answers();
+    if !observed.iter().any(lacks_id) {
+        return observed;
+    }
+
     // A gateway may know the id of a node that has been silent since the page opened. Otherwise that has to be guessed.
     let history = operator.history.read_untracked();
     let told: Vec<String> = observed.iter().filter_map(|node| node.id.clone()).collect();
-    for node in observed.iter_mut().filter(|node| node.id.is_none() && !node.state.answers()) {
+    for node in observed.iter_mut().filter(|node| lacks_id(node)) {
         node.id = history.node_ids.get(&*node.url).filter(|id| !told.contains(id)).cloned();
     }
     observed

@@ -74,7 +74,7 @@ pub use policy::{
 pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
 pub use reads::Read;
 pub use relapses::Relapses;
-pub use report::{Peer, View, is_own_test};
+pub use report::{Peer, View, is_own_test, text};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
 pub use streak::Failures;

@@ -172,7 +172,8 @@ fn decimal(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.parse().ok()).filter(|number| number.is_finite())
 }
 
-fn text(value: &Value) -> Option<String> {
+/// Reads a text, such as an id, which a backend may give as a number.
+pub fn text(value: &Value) -> Option<String> {
     value.as_str().map(str::to_owned).or_else(|| value.as_number().map(ToString::to_string))
 }
 

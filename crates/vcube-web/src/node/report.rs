@@ -2,6 +2,7 @@
 
 use axum::http::{Response, StatusCode};
 use failover::{FailureReason, HealthReport, Role};
+use monitor::text;
 use serde_json::Value;
 
 use super::HEALTH_PATH;
@@ -45,17 +46,12 @@ impl Report {
         Ok(Self {
             raft,
             has_view: body["features"].as_array().into_iter().flatten().any(|feature| feature == "cluster-view"),
-            id: id(&body["nodeId"]),
-            cluster_id: id(&body["clusterId"]),
-            maintenance: body["maintenance"].as_array().into_iter().flatten().filter_map(id).collect(),
+            id: text(&body["nodeId"]),
+            cluster_id: text(&body["clusterId"]),
+            maintenance: body["maintenance"].as_array().into_iter().flatten().filter_map(text).collect(),
             is_marked: maintenance::is_marked(&head.headers),
         })
     }
-}
-
-/// Reads an id, which is a text or a number.
-fn id(value: &Value) -> Option<String> {
-    value.as_str().map(str::to_owned).or_else(|| value.as_number().map(ToString::to_string))
 }
 
 #[cfg(test)]
