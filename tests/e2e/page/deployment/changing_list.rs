@@ -3,7 +3,6 @@
 mod host;
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::harness::proxy::Fault;
@@ -12,6 +11,7 @@ use serde_json::{Value, json};
 use crate::failover::endurance::seats;
 use crate::operator::maintenance::take_out;
 use crate::support::browser::{Browser, Look};
+use crate::support::waiting::eventually;
 use crate::support::world::{World, log_in};
 use host::{Host, named};
 
@@ -79,11 +79,10 @@ async fn a_node_that_was_dead_before_the_page_opened_is_not_the_unlisted_member_
         let client = cluster.client(node).expect("a client");
         let misses_both = async || {
             let view = client.get("/api/cluster/view").await.expect("a view").value();
-            view["peers"].as_array().expect("peers").iter().filter(|peer| peer["state"] == "faulty").count() == 2
+            let missed = view["peers"].as_array()?.iter().filter(|peer| peer["state"] == "faulty");
+            (missed.count() == 2).then_some(())
         };
-        while !misses_both().await {
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
+        eventually("two faulty peers", misses_both).await;
     }
 
     let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2, 3])]).await;

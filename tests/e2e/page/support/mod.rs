@@ -7,5 +7,6 @@ pub mod display;
 pub mod engine;
 pub mod slow_link;
 pub mod stores;
+pub mod waiting;
 pub mod work;
 pub mod world;

@@ -12,9 +12,10 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, Command};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use crate::support::browser::Browser;
+use crate::support::waiting::eventually;
 use crate::support::world::{dist, epoch_ms};
 
 /// How long each fault lasts once it is recorded: longer than the tolerance of the comparison.
@@ -174,18 +175,6 @@ pub async fn wait_until(site: &str, kind: &str, count: usize) {
         (status["open"].as_array()?.iter().filter(|entry| entry["kind"] == kind).count() == count).then_some(())
     };
     eventually(&format!("{count} of {kind}"), has_them).await;
-}
-
-async fn eventually<T>(what: &str, find: impl AsyncFn() -> Option<T>) -> T {
-    let search = async {
-        loop {
-            match find().await {
-                Some(found) => return found,
-                None => sleep(Duration::from_millis(100)).await,
-            }
-        }
-    };
-    timeout(Duration::from_secs(30), search).await.expect(what)
 }
 
 /// Books and cancels each seat of a vehicle in turn, for five minutes at most.
