@@ -299,6 +299,19 @@ async fn a_machine_that_only_some_gateways_list_is_used_through_those_and_offers
     assert_eq!(browser.count(&row("Lyon", " .node-actions button:enabled")).await, 2);
 }
 
+/// Regression test: its row said for 15 s that a gateway did not list it.
+#[tokio::test]
+async fn a_renamed_node_is_not_in_doubt_once_the_page_has_its_new_name() {
+    let (cluster, browser) = start(3).await;
+    let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2])]).await;
+    open_admin(&browser, &host).await;
+
+    host.reload(0, &named(&[("Paris", cluster.url(0)), ("Lyon", cluster.url(1)), ("Lille", cluster.url(2))])).await;
+    wait_for_keys(&browser, &["Paris", "Lyon", "Lille"]).await;
+    let said = browser.evaluate("document.querySelector('[data-node-key=Lille]').innerText").await.to_string();
+    assert!(said.contains("Lille") && !said.contains("a gateway does not list it"), "{said}");
+}
+
 #[tokio::test]
 async fn a_file_with_a_mistake_changes_nothing_and_the_administrator_is_told() {
     let (cluster, browser) = start(3).await;
