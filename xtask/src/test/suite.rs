@@ -55,11 +55,12 @@ pub const OF_SERVERS: [(&str, Suite); 2] =
     [("backends::spring::", Suite::Spring), ("deployment::proxies::", Suite::Proxies)];
 /// The tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
 /// and those in which a busy machine would hide which node is slow, or make a promised time look missed.
-pub const ALONE: [&str; 8] = [
+pub const ALONE: [&str; 9] = [
     "openapi::performance_tests_generated",
     "research::observer::",
     "failover::scale::",
     "failover::endurance::",
+    "deployment::changing_list::all_machines",
     "operator::incidents::a_node_that_hangs",
     "operator::cluster_page::a_split_is_named",
     "failover::a_home_that_is_far_slower",
