@@ -13,7 +13,7 @@ const SLOW: f64 = 1.7;
 /// The average time that an installation takes. Tools that are compiled take longer than packages.
 const INSTALLATION_S: u32 = 25;
 /// What `--long` adds to all suites, and `--all` to the suite of releases.
-const LONG_S: u32 = 2_400;
+const LONG_S: u32 = 3_600;
 const ALL_S: u32 = 900;
 
 /// The seconds that a compilation adds to a run.
