@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::FailureReason;
 
 use crate::observation::is_own_error;
-use crate::{Bookings, Contact, Fault, Group, Key, NodeStatus, Problem, Status};
+use crate::{Bookings, Contact, Elsewhere, Fault, Group, Key, NodeStatus, Problem, Status};
 
 /// Of those with the same stake, the most useful comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -162,7 +162,7 @@ impl Status {
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
-            (Key::Absent(node), _) if self.nodes[node].is_missed_only_here && is_cut_off(node) => return None,
+            (Key::Absent(node), _) if self.nodes[node].elsewhere.is_reached() && is_cut_off(node) => return None,
             (Key::Unstable(node), _) if self.nodes[node].problems[0].key != problem.key => return None,
             // These take some seconds to end when their node has ceased to answer.
             (Key::FailingCalls(node) | Key::Lagging(node) | Key::Slow(node), _) if is_absent(node) => return None,
@@ -184,20 +184,19 @@ impl Status {
         let status = &self.nodes[node];
         // Until its absence is confirmed, another gateway may turn out to take bookings through it.
         let is_confirmed = self.problem(Key::Absent(node)).is_some_and(|absence| absence.is_confirmed);
-        let is_missed_everywhere = is_confirmed && !status.is_disputed && !status.is_missed_only_here;
+        let is_missed_everywhere = is_confirmed && status.elsewhere == Elsewhere::Unheard;
         match (fault, status.failure) {
             // The others elect a leader as soon as it is silent.
             (Fault::UnreachableLeader, _) if majority.can_elect && is_missed_everywhere => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
-            _ if fault.is_unreachable() || status.is_missed_only_here => Remedy::RepairLink,
+            _ if fault.is_unreachable() || status.elsewhere.is_reached() => Remedy::RepairLink,
             // It may be loading its data, which a restart would begin anew.
             (_, Some(FailureReason::Status(503))) => Remedy::Unknown,
             _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
-                let is_spare = majority.is_dependable && status.is_member && !status.is_followed;
-                let is_abandoned = status.is_surely_missed && !status.is_followed;
-                let is_harmless = has_nothing_to_lose || is_abandoned || is_spare;
+                let is_spare = (majority.is_dependable && status.is_member) || status.is_surely_missed;
+                let is_harmless = has_nothing_to_lose || (is_spare && !status.is_followed);
                 if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,

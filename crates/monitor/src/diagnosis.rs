@@ -149,7 +149,7 @@ impl<'a> Diagnosis<'a> {
         }
         // Another gateway may be about to turn out to reach it. A refusal has a harmless remedy.
         let evidence = &self.nodes[node];
-        if seems_down && evidence.missed_only_here_since().is_some() && !evidence.is_refused() {
+        if seems_down && evidence.dispute().since.is_some() && !evidence.is_refused() {
             return NEWS_TAKES;
         }
         // The record may be about to say so too, before the advice has a leader stopped.
@@ -234,12 +234,13 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Returns whether only another gateway reaches a node, while a majority goes on without it. That gateway is on its side of
+    /// Returns since when only another gateway reaches a node, while a majority goes on without it. That gateway is on its side of
     /// a partition, and sees no majority from which it could be cut off.
-    pub fn runs_apart(&self, node: usize, now: Timestamp) -> bool {
+    pub fn runs_apart_since(&self, node: usize) -> Option<Timestamp> {
         let is_missed_by_majority =
             self.peers.reached[node] == Some(false) && self.quorum_seen.is_some() && !self.peers.is_followed(node);
-        is_missed_by_majority && self.nodes[node].is_missed_only_here(now)
+        let dispute = self.nodes[node].dispute();
+        dispute.since.filter(|_| is_missed_by_majority && dispute.verdict.is_reached())
     }
 
     /// Returns whether the majority goes on without a node that claims to be part of it. Its word may come from a proxy's cache.

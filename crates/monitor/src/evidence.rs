@@ -1,17 +1,18 @@
 //! How one node answers, and what it says.
 
 mod copies;
+mod dispute;
 mod lone_failures;
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::{OnRecord, finds_no_process};
-use crate::policy::{
-    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, NEWS_TAKES, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
-};
+use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
 use copies::Copies;
+use dispute::Dispute;
+pub use dispute::Elsewhere;
 use lone_failures::{CheckFailure, LoneFailures};
 
 /// What a node last said about its place in Raft.
@@ -40,8 +41,7 @@ pub struct Evidence {
     silent_since: Option<Timestamp>,
     /// Its peers miss it, while something else answers at its address.
     is_impersonated: bool,
-    /// Since when it is lost here, while another gateway says that it reaches it.
-    reached_elsewhere_since: Option<Timestamp>,
+    dispute: Dispute,
     report: Option<(Timestamp, PeerReport)>,
     copies: Copies,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
@@ -211,9 +211,12 @@ impl Evidence {
         self.contact = contact;
 
         // What answers here in its place may have misled another gateway.
-        let is_reached_elsewhere = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
-        let is_disputed = contact == Contact::Lost && is_reached_elsewhere;
-        self.reached_elsewhere_since = is_disputed.then(|| self.reached_elsewhere_since.unwrap_or(now));
+        let is_claimed = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
+        self.dispute = match contact {
+            Contact::Lost if is_claimed => self.dispute.continued(self.contact_since, now),
+            Contact::Lost if on_record.is_reached_elsewhere => Dispute { since: None, verdict: Elsewhere::Reached },
+            _ => Dispute::default(),
+        };
     }
 
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
@@ -344,23 +347,8 @@ impl Evidence {
         self.silent_since.filter(|at| now.since(*at) <= SILENCE_SHOWS_WITHIN)
     }
 
-    /// Returns whether another gateway has gone on reaching it. One of them is the first to notice its death or its return.
-    pub fn is_missed_only_here(&self, now: Timestamp) -> bool {
-        self.reached_elsewhere_since.is_some_and(|at| now.since(at) >= NEWS_TAKES)
-    }
-
-    /// Returns whether that is so, or a page has read that its own gateways have found it so.
-    pub fn is_reached_elsewhere(&self, now: Timestamp) -> bool {
-        self.is_missed_only_here(now) || (self.contact == Contact::Lost && self.on_record.is_reached_elsewhere)
-    }
-
-    pub fn missed_only_here_since(&self) -> Option<Timestamp> {
-        self.reached_elsewhere_since
-    }
-
-    /// Returns whether another gateway has reached it from the moment at which it was lost here.
-    pub fn was_missed_only_here(&self, now: Timestamp) -> bool {
-        self.is_missed_only_here(now) && self.reached_elsewhere_since < Some(self.contact_since + NEWS_TAKES)
+    pub fn dispute(&self) -> Dispute {
+        self.dispute
     }
 
     pub fn heard_at(&self) -> Option<Timestamp> {

@@ -60,6 +60,7 @@ mod unlisted;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{Account, Attempt, Experience, Ledger, Outcome, Standing, Verdict};
+pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names, of_other_cluster};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;

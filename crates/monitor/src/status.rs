@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use failover::{FailureReason, Maintenance};
 
 use crate::policy::TRAILING_ENTRIES;
-use crate::{Advice, Fault, Key, Member, Network, Pace, Problem, Remedy, Sight, Subject, TwoLeaders};
+use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, Remedy, Sight, Subject, TwoLeaders};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -79,12 +79,8 @@ pub struct NodeStatus {
     pub lag: Option<u64>,
     /// A limiter, a firewall or a cache has answered its last health check, so the time of that is not the node's.
     pub is_check_intercepted: bool,
-    /// The observer does not reach it, but a gateway elsewhere does.
-    pub is_missed_only_here: bool,
-    /// Another gateway has reached it for all the time that this one has not.
-    pub was_missed_only_here: bool,
-    /// Another gateway says that it reaches it, which may yet turn out to be old news.
-    pub(crate) is_disputed: bool,
+    /// Whether another gateway reaches it, if the observer does not.
+    pub elsewhere: Elsewhere,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.

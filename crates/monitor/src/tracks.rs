@@ -95,9 +95,9 @@ impl Tracks {
 
         let tracks = &mut self.nodes[node];
         tracks.absent.update(Key::Absent(node), absence, now);
-        if diagnosis.runs_apart(node, now) {
+        if let Some(since) = diagnosis.runs_apart_since(node) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
-            tracks.cut_off.backdate(evidence.missed_only_here_since());
+            tracks.cut_off.backdate(Some(since));
         } else {
             tracks.cut_off.update(Key::CutOff(node), seen(&tracks.cut_off, isolation), now);
         }

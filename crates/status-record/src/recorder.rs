@@ -6,7 +6,9 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::Timestamp;
-use monitor::{ANSWERS_WITHIN, Contact, FAILING_ATTEMPTS, Failing, Fault, Key, NodeStatus, Problem, Sight, Status};
+use monitor::{
+    ANSWERS_WITHIN, Contact, Elsewhere, FAILING_ATTEMPTS, Failing, Fault, Key, NodeStatus, Problem, Sight, Status,
+};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -254,7 +256,11 @@ impl Recorder {
             _ => None,
         };
         let is_refuted = matches!(kind, Kind::Down | Kind::Unreachable)
-            && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
+            && problem
+                .key
+                .nodes()
+                .iter()
+                .all(|node| moment.status.nodes[*node].elsewhere == Elsewhere::ReachedAllAlong);
         let is_probed = match (problem.key, problem.recorded_as) {
             (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),
             (Key::Absent(node), Fault::Forbidden) => !moment.status.nodes[node].is_named_by_peers,

@@ -2,7 +2,7 @@
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
-    Contact, Failing, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem, Reply, Sight, Status,
+    Contact, Elsewhere, Failing, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem, Reply, Sight, Status,
 };
 use status_record::{Agreement, Attempts, End, Impact, Incident, Kind, Moment, Recorder};
 
@@ -357,13 +357,16 @@ fn a_run_is_divided_where_its_clock_comes_into_dispute_but_not_where_it_is_first
 
 #[test]
 fn the_loss_of_a_node_is_refuted_if_it_was_missed_only_here_until_its_end() {
-    for was_missed_only_here in [[false, true], [true, false]] {
+    use Elsewhere::{Reached, ReachedAllAlong, Unheard};
+    for (course, is_refuted) in
+        [([Unheard, ReachedAllAlong], true), ([ReachedAllAlong, Unheard], false), ([Unheard, Reached], false)]
+    {
         let mut gateway = Gateway::new();
-        for (at, was) in (22..).zip(was_missed_only_here) {
-            gateway.status.nodes[1].was_missed_only_here = was;
+        for (at, elsewhere) in (22..).zip(course) {
+            gateway.status.nodes[1].elsewhere = elsewhere;
             gateway.at(at, &[DOWN], 0);
         }
-        assert_eq!(gateway.at(30, &[], 0)[0].is_refuted, was_missed_only_here[1]);
+        assert_eq!(gateway.at(30, &[], 0)[0].is_refuted, is_refuted);
     }
 }
 

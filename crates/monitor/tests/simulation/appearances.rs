@@ -258,3 +258,17 @@ fn a_node_is_not_down_if_the_gateways_have_not_missed_it_long_after_the_page_has
         assert_eq!(observer.status().problems[0].fault.is_unreachable(), !is_down);
     }
 }
+
+#[test]
+fn a_lost_node_that_the_gateways_hear_to_be_reached_elsewhere_is_unreachable_and_not_down() {
+    for reached_elsewhere in [vec![], vec![2]] {
+        let mut observer = Observer::settled();
+        let recorded =
+            Recorded { reached_elsewhere: reached_elsewhere.iter().copied().collect(), ..Recorded::default() };
+        observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
+        observer.nodes[2].failure = REFUSED;
+        observer.pass(10);
+
+        assert_eq!(observer.status().problems[0].fault.is_unreachable(), !reached_elsewhere.is_empty());
+    }
+}

@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
 use monitor::{
-    Bookings, Contact, Experience, Failing, Fault, Key, Leadership, NodeFacts, Notifier, Observation, Obstacle,
-    PeerReport, PeerTest, Recorded, Remedy, Reply, Sight, Status, TwoLeaders,
+    Bookings, Contact, Elsewhere, Experience, Failing, Fault, Key, Leadership, NodeFacts, Notifier, Observation,
+    Obstacle, PeerReport, PeerTest, Recorded, Remedy, Reply, Sight, Status, TwoLeaders,
 };
 
 use crate::observer::{Node, Observer, REFUSED};
@@ -316,32 +316,34 @@ fn a_node_that_another_gateway_goes_on_reaching_needs_no_restart() {
         observer.pass(10);
         observer.nodes[2].is_reached_elsewhere = true;
 
-        assert_eq!(observer.checks_until(|status, _| status.nodes[2].is_missed_only_here), Some(6));
+        assert_eq!(observer.checks_until(|status, _| status.nodes[2].elsewhere.is_reached()), Some(6));
         assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![2])]);
     }
 }
 
 #[test]
 fn a_node_was_missed_only_here_unless_the_other_gateways_have_missed_it_for_a_while_too() {
-    for (missed_by_all_for, expected) in [(0, true), (3, true), (10, false)] {
+    for (missed_by_all_for, expected) in
+        [(0, Elsewhere::ReachedAllAlong), (3, Elsewhere::ReachedAllAlong), (10, Elsewhere::Reached)]
+    {
         let mut observer = Observer::settled();
         observer.nodes[2].failure = REFUSED;
         observer.pass(missed_by_all_for);
         observer.nodes[2].is_reached_elsewhere = true;
         observer.pass(10);
 
-        assert_eq!(observer.status().nodes[2].was_missed_only_here, expected, "{missed_by_all_for} s");
+        assert_eq!(observer.status().nodes[2].elsewhere, expected, "{missed_by_all_for} s");
     }
 }
 
 #[test]
 fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches_it() {
-    for (is_reached_elsewhere, remedy) in [(false, Remedy::Stop), (true, Remedy::RepairLink)] {
+    // The word of the other gateway may take a moment to arrive.
+    for (reached_from, remedy) in [(None, Remedy::Stop), (Some(0), Remedy::RepairLink), (Some(3), Remedy::RepairLink)] {
         let mut observer = Observer::settled();
         observer.nodes[0].failure = REFUSED;
         for second in 0..20 {
-            // The word of the other gateway takes a moment to arrive.
-            observer.nodes[0].is_reached_elsewhere = is_reached_elsewhere && second >= 3;
+            observer.nodes[0].is_reached_elsewhere = reached_from.is_some_and(|from| second >= from);
             observer.let_followers_miss_leader();
             observer.pass(1);
             assert!(remedy == Remedy::Stop || !observer.remedies().contains(&(Remedy::Stop, vec![0])), "at {second} s");

@@ -98,7 +98,7 @@ fn condition(node: &NodeStatus) -> String {
     let faults = node.problems.iter().chain(&node.excused).filter_map(|problem| of_node(problem.fault));
     let faults: Vec<&str> = faults.collect();
     match node.contact {
-        _ if node.is_missed_only_here => "is reached by another gateway, but not from here".into(),
+        _ if node.elsewhere.is_reached() => "is reached by another gateway, but not from here".into(),
         // What else was wrong with it takes some seconds to end.
         Contact::Lost if node.is_gone() && faults.first() == Some(&DOWN) => DOWN.into(),
         _ if !faults.is_empty() => faults.join(", and "),
