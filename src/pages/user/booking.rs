@@ -74,6 +74,8 @@ pub struct Booking {
     pub offers: Memo<Vec<(Offer, Vehicle)>>,
     pub free: FreeSeats,
     pub plan: Remote<SeatPlan>,
+    /// The seats of the selected vehicle, as they are offered.
+    pub seats: Memo<Vec<Seat>>,
     pub trips: MyTrips,
     pub orders: Orders,
     /// The selected vehicle. It is stored in the URL, so that links, reloads and the back button work.
@@ -123,6 +125,7 @@ impl Booking {
             offers,
             free,
             plan,
+            seats: offered_seats(vehicle_id, plan, trips),
             trips,
             orders: expect_context(),
             vehicle_id,
@@ -164,18 +167,14 @@ impl Booking {
         // While the outcome of a booking is unknown, the seat may be taken by the traveller.
         let is_taken =
             |seat: &&Seat| !seat.available && chosen.contains(&seat.id) && !untrack(|| self.orders.is_open(&seat.id));
-        let vehicle_id = self.vehicle_id.get_untracked();
-        let taken: Vec<Seat> = self.plan.value().with(|plan| {
-            let plan = plan.as_ref().filter(|plan| Some(&plan.vehicle_id) == vehicle_id.as_ref());
-            plan.iter().flat_map(|plan| &plan.seats).filter(is_taken).cloned().collect()
-        });
+        let taken: Vec<Seat> = self.seats.with(|seats| seats.iter().filter(is_taken).cloned().collect());
         if !taken.is_empty() {
             let gone = |id: &String| taken.iter().any(|seat| seat.id == *id);
             self.seat_ids.update(|ids| ids.retain(|id| !gone(id)));
             self.note_in_url();
             let by_others: Vec<Seat> = taken.into_iter().filter(|seat| !self.orders.has_reported(&seat.id)).collect();
             if !by_others.is_empty() {
-                self.orders.tell_taken(vehicle_id.unwrap_or_default(), by_others);
+                self.orders.tell_taken(self.vehicle_id.get_untracked().unwrap_or_default(), by_others);
             }
         }
     }
@@ -271,12 +270,9 @@ impl Booking {
 
     /// Returns the selected seats of the selected vehicle that are free, in the order of selection.
     pub fn chosen_seats(self) -> Vec<Seat> {
-        let (vehicle_id, ids) = (self.vehicle_id.get().unwrap_or_default(), self.seat_ids.get());
-        self.plan.value().with(|plan| {
-            let seats = plan.as_ref().filter(|plan| plan.vehicle_id == vehicle_id).map(|plan| plan.seats.as_slice());
-            let free = |id: &String| seats?.iter().find(|seat| seat.id == *id && seat.available).cloned();
-            ids.iter().filter_map(free).collect()
-        })
+        let (seats, ids) = (self.seats.read(), self.seat_ids.read());
+        let free = |id: &String| seats.iter().find(|seat| seat.id == *id && seat.available).cloned();
+        ids.iter().filter_map(free).collect()
     }
 
     /// Books the selected seats.
@@ -317,6 +313,21 @@ impl Booking {
         self.free.refresh();
         self.trips.all.refresh();
     }
+}
+
+/// Follows the seats of the `chosen` vehicle. The plan may come from a node that has yet to learn of a booking, as after a reload,
+/// so a seat that the traveller holds is never free.
+fn offered_seats(chosen: Memo<Option<String>>, plan: Remote<SeatPlan>, trips: MyTrips) -> Memo<Vec<Seat>> {
+    Memo::new(move |_| {
+        let chosen = chosen.get().unwrap_or_default();
+        let offered =
+            |seat: &Seat| Seat { available: seat.available && !trips.holds(&chosen, &seat.id), ..seat.clone() };
+        plan.value().with(|plan| match plan {
+            // The seats of a previously selected vehicle are about to be replaced.
+            Some(SeatPlan { vehicle_id, seats }) if *vehicle_id == chosen => seats.iter().map(offered).collect(),
+            _ => Vec::new(),
+        })
+    })
 }
 
 /// Returns when the traveller arrives, as long as `search` is for the way back. No earlier departure is one.

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use super::booking::Booking;
 use super::order::order_bar;
 use crate::api_service::endpoints::fleet::Seat;
-use crate::booking::seats::{Place, SeatPlan, places, vehicle_name};
+use crate::booking::seats::{Place, places, vehicle_name};
 use crate::booking::trips::changes;
 use crate::components::section::data_section;
 use crate::hooks::is_shortcut;
@@ -34,14 +34,7 @@ pub fn seat_map(state: Booking) -> impl IntoView {
 fn seats_section(state: Booking) -> impl IntoView {
     let title =
         move || state.chosen_vehicle().map_or_else(|| booking().seats.to_owned(), |vehicle| vehicle_name(&vehicle));
-    let seats = Memo::new(move |_| {
-        let chosen = state.vehicle_id.get().unwrap_or_default();
-        state.plan.value().with(|plan| match plan {
-            // The seats of a previously selected vehicle are about to be replaced.
-            Some(SeatPlan { vehicle_id, seats }) if *vehicle_id == chosen => seats.clone(),
-            _ => Vec::new(),
-        })
-    });
+    let seats = state.seats;
     let at = Memo::new(move |_| seats.with(|seats| places(seats)));
     // The seat that receives the focus on Tab: the last focused one, otherwise a selected one, otherwise the first
     // free one.
@@ -75,7 +68,7 @@ fn seats_section(state: Booking) -> impl IntoView {
     let content = view! {
         <p class="seats-about" data-testid="seats-about">{move || about(state)}</p>
         <p class="muted" data-testid="seats-summary">
-            {move || summary(state, seats)}
+            {move || summary(state)}
         </p>
         <p class="section-note" data-testid="has-left" hidden=move || !state.has_left()>
             {move || {
@@ -87,7 +80,7 @@ fn seats_section(state: Booking) -> impl IntoView {
             <p class="bus-front">{move || booking().front}</p>
             <div class="seats" role="group" aria-labelledby="seats-title" on:keydown=on_key>
                 <For each=placed key=Clone::clone let:seat>
-                    {seat_view(state, seats, (visited, tab_stop), seat)}
+                    {seat_view(state, (visited, tab_stop), seat)}
                 </For>
             </div>
             <ul class="seats-legend" aria-hidden="true">
@@ -112,10 +105,10 @@ fn about(state: Booking) -> Option<String> {
     Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" · "))
 }
 
-fn summary(state: Booking, seats: Memo<Vec<Seat>>) -> String {
+fn summary(state: Booking) -> String {
     let text = booking();
     let is_withdrawn = || state.chosen_vehicle().is_none() && state.vehicles.value().with(Option::is_some);
-    seats.with(|seats| match seats.len() {
+    state.seats.with(|seats| match seats.len() {
         0 if is_withdrawn() => text.withdrawn.to_owned(),
         0 => text.no_seats.to_owned(),
         total => (text.free_of)(seats.iter().filter(|seat| seat.available).count(), total),
@@ -124,13 +117,12 @@ fn summary(state: Booking, seats: Memo<Vec<Seat>>) -> String {
 
 fn seat_view(
     state: Booking,
-    seats: Memo<Vec<Seat>>,
     (visited, tab_stop): (RwSignal<Option<String>>, Memo<Option<String>>),
     (id, label, place): (String, String, Place),
 ) -> impl IntoView {
     let of = move |id: String| move |seats: &Vec<Seat>| seats.iter().any(|seat| seat.id == id && seat.available);
     let is_available = of(id.clone());
-    let available = Memo::new(move |_| seats.with(&is_available));
+    let available = Memo::new(move |_| state.seats.with(&is_available));
     let own = id.clone();
     let mine = Memo::new(move |_| state.vehicle_id.get().is_some_and(|vehicle| state.trips.holds(&vehicle, &own)));
     let this = id.clone();
@@ -139,7 +131,6 @@ fn seat_view(
     let words = move || {
         let text = booking();
         match (available.get(), mine.get(), chosen.get()) {
-            // A seat that has just been reserved may still be free in the seat plan.
             (_, true, _) => text.mine,
             (true, false, true) => text.chosen,
             (true, false, false) => text.free,

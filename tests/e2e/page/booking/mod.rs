@@ -276,6 +276,23 @@ async fn a_seat_that_somebody_else_took_meanwhile_says_so_and_loses_nothing() {
     assert_eq!(times_held(&world, 1, "user2", &seat).await, 1);
 }
 
+/// Regression test: after a reload, a leader that had been frozen listed the seat as free, and it could be booked again.
+#[tokio::test]
+async fn a_seat_that_the_traveller_holds_is_not_offered_although_a_node_lists_it_as_free() {
+    let world = World::start().await;
+    let outdated = "if (method !== 'GET' || !path.endsWith('/seats')) return;
+                    return {json: (await real()).map(seat => ({...seat, available: true}))};";
+    answer_with(&world.browser, outdated).await;
+    world.log_in("user").await;
+    let seat = choose_seat(&world).await;
+    world.browser.click("[data-testid=reserve]").await;
+    world.browser.wait_for("the seat is deselected", "return !location.search.includes('seat=')").await;
+
+    world.browser.reload().await;
+    wait_until_mine(&world, &seat).await;
+    assert_eq!(world.browser.count(&format!("[data-seat-id='{seat}'][data-available=false] input:disabled")).await, 1);
+}
+
 #[tokio::test]
 async fn a_seat_that_was_taken_meanwhile_is_deselected_even_if_it_becomes_free_again() {
     let world = World::start().await;
