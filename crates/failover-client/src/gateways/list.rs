@@ -43,8 +43,8 @@ struct Gateway {
     last_probe_at: Timestamp,
     /// The duration of its last probe that had a response.
     round_trip: Option<Duration>,
-    /// It adds a header to all its responses, as `vcube-web` does.
-    marks_responses: bool,
+    /// Whether it adds a header to all its responses, as `vcube-web` does; `None` until one has shown that.
+    marks_responses: Option<bool>,
     /// The status of the last response to a request, if a proxy may have sent that in its place.
     anonymous_status: Option<u16>,
     is_probing: bool,
@@ -100,7 +100,7 @@ impl GatewayList {
             last_response_at: None,
             last_probe_at: now,
             round_trip: None,
-            marks_responses: false,
+            marks_responses: None,
             anonymous_status: None,
             is_probing: false,
         });
@@ -218,16 +218,19 @@ impl GatewayList {
     }
 
     pub fn record_marking(&mut self, gateway: usize, marks_responses: bool) {
-        self.gateways[gateway].marks_responses = marks_responses;
+        self.gateways[gateway].marks_responses = Some(marks_responses);
     }
 
+    /// A gateway that has not been heard yet is taken to be like the others.
     pub fn marks_responses(&self, gateway: usize) -> bool {
-        self.gateways[gateway].marks_responses
+        let any_does = || self.gateways.iter().any(|other| other.marks_responses == Some(true));
+        self.gateways[gateway].marks_responses.unwrap_or_else(any_does)
     }
 
-    /// Records a response that may not be the gateway's.
+    /// Records a response that may not be the gateway's. One that has not been heard yet may be a plain web server after all.
     pub fn record_anonymous(&mut self, gateway: usize, status: u16) {
-        self.gateways[gateway].anonymous_status = Some(status);
+        let gateway = &mut self.gateways[gateway];
+        gateway.anonymous_status = gateway.marks_responses.and(Some(status));
     }
 
     /// Returns whether a probe has had the same status as such a response, so that one proxy responds to everything.

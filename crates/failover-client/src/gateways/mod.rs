@@ -2,8 +2,8 @@
 //! nodes.
 //!
 //! A node whose address is a path is reached through one of several origins. When a request fails or is slow, its
-//! gateway is probed. If the gateway responds, the node is the cause, and the failure goes on to the core. If it does
-//! not, the request goes through another gateway, and the core learns nothing, so that no node is suspected.
+//! gateway is probed. If it does not respond, or the failure may be that of the way through it, the request goes through
+//! another gateway, and the core learns nothing, so that no node is suspected. Otherwise the failure goes on to the core.
 //!
 //! `routes` gives a request the present address of its node, `transport` sends it, `list` keeps the state of each
 //! gateway, and this file probes them.

@@ -66,6 +66,15 @@ impl Forwarding {
         matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
     }
 
+    /// Returns whether the gateway has given no response of its own.
+    const fn is_anonymous(&self) -> bool {
+        matches!(
+            self,
+            Self::Failed(TransportError::Network | TransportError::Truncated)
+                | Self::Responded(_, Some(GatewayError::Anonymous))
+        )
+    }
+
     /// Returns what the core receives. `may_have_been_applied` says whether an earlier send of a write may have reached
     /// the node.
     fn into_result(self, may_have_been_applied: bool) -> Result<Incoming, TransportError> {
@@ -116,8 +125,8 @@ impl Gateways {
         destination.url.starts_with('/') && self.are_configured()
     }
 
-    /// Sends a request through the first gateway that responds, is not full and lists the node. If that one cannot
-    /// reach the node, a second one is asked, or for a health check each. Also returns the gateway that was tried last;
+    /// Sends a request through the first gateway that responds, is not full and lists the node. If that way does not
+    /// lead to the node, a second one is asked, or for a health check each. Also returns the gateway that was tried last;
     /// `None` for a request that needs none.
     pub async fn route(
         &self,
@@ -133,9 +142,11 @@ impl Gateways {
         self.start_routine_probes(due);
 
         let may_resend = request.resend != Resend::Never;
+        let is_write = request.resend != Resend::Read;
         let mut untried = self.read(|list| list.order_for(destination.node.as_ref(), destination.position));
         let mut may_confirm_unreachable = may_resend;
         let mut may_have_reached_node = false;
+        let mut blind_gateway = None;
         let mut last_gateway = None;
         let mut last_forwarding = Forwarding::Abandoned;
 
@@ -149,30 +160,28 @@ impl Gateways {
             }
 
             let forwarding = self.forward(gateway, &untried, &request, &destination, &*transport).await;
+            // A write without a key is sent only once, so it has to begin at a gateway that reaches its node.
+            if let Some((node, blind)) = destination.node.as_ref().zip(blind_gateway.take())
+                && matches!(forwarding, Forwarding::Responded(_, None))
+            {
+                self.0.list.borrow_mut().avoid_for(node, blind);
+            }
+
             let tries_next_gateway = match &forwarding {
-                Forwarding::Responded(_, None) | Forwarding::Failed(TransportError::Unsendable(_)) => false,
                 Forwarding::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed))
                 | Forwarding::Abandoned => true,
-                // The fault may be that of either, so one other gateway is asked. A health check asks all, to find the way.
-                Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)) => {
+                _ if forwarding.is_anonymous() && !self.probe(gateway).await => may_resend,
+                // A second copy could turn the refusal of a firewall into an unknown outcome.
+                Forwarding::Responded(incoming, _) if is_write && incoming.head.status < 500 => false,
+                // One other gateway is asked. A health check asks all, to find the way.
+                _ if self.may_be_fault_of_way(gateway, &forwarding) => {
+                    blind_gateway = Some(gateway);
                     let needs_confirmation = may_confirm_unreachable && self.has_listed_alternative(&untried);
                     may_confirm_unreachable &= request.is_health_check;
                     needs_confirmation
                 }
-                // If the gateway is up, the failure is that of the node.
-                Forwarding::Failed(_) | Forwarding::Responded(_, Some(GatewayError::Anonymous)) => {
-                    let is_up = self.probe(gateway).await;
-                    !is_up && may_resend
-                }
+                _ => false,
             };
-
-            // A write without a key is sent only once, so it has to begin at a gateway that reaches its node.
-            if let (Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)), Forwarding::Responded(_, None)) =
-                (&last_forwarding, &forwarding)
-                && let Some((node, blind)) = destination.node.as_ref().zip(last_gateway)
-            {
-                self.0.list.borrow_mut().avoid_for(node, blind);
-            }
 
             last_gateway = Some(gateway);
             last_forwarding = forwarding;
@@ -183,8 +192,14 @@ impl Gateways {
             may_have_reached_node |= !last_forwarding.was_rejected();
         }
 
-        let is_write = request.resend != Resend::Read;
         (last_forwarding.into_result(is_write && may_have_reached_node), last_gateway)
+    }
+
+    /// Returns whether a gateway that is up has failed to bring an answer of the node, which another one might. One that marks its
+    /// responses says so itself when a node fails, so any other failure is that of a proxy or of the network in front of it.
+    fn may_be_fault_of_way(&self, gateway: usize, forwarding: &Forwarding) -> bool {
+        matches!(forwarding, Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)))
+            || (forwarding.is_anonymous() && self.read(|list| list.marks_responses(gateway)))
     }
 
     /// Returns the first of the `untried` gateways that is up. One that is down is tried last, because it may be back.

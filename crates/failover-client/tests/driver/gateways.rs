@@ -179,6 +179,49 @@ fn a_gateway_that_marks_its_responses_is_lost_while_a_proxy_responds_to_everythi
     }
 }
 
+/// Responds like a gateway that marks its responses, behind a proxy that gives this reaction for the `intercepted` paths.
+fn behind_proxy(intercepted: &'static str, reaction: Reaction) -> Script {
+    Rc::new(move |request| match working(request) {
+        _ if request.url().contains(intercepted) => reaction.clone(),
+        Reaction::Answer { status, body, .. } => json_with(status, &body, "x-node-list", 1),
+        other => other,
+    })
+}
+
+/// Regression test: the nodes were "down", although the other gateways reached them.
+#[test]
+fn nodes_are_reached_around_a_gateway_whose_proxy_lets_only_its_probes_through() {
+    // A browser withholds an error page that has no CORS headers.
+    for (reaction, is_write_resent) in
+        [(json(503, ""), true), (REFUSED, true), (json(403, ""), false), (json(404, ""), false)]
+    {
+        let mut stage = stage();
+        GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/nothing", REFUSED)));
+        stage.run(stage.api.perform_health_check());
+        stage.script_url(GATEWAYS[0], behind_proxy("/node/", reaction));
+
+        if is_write_resent {
+            let (result, took_ms, _) = write(&mut stage, Repeat::WithKey);
+            assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
+        }
+        stage.advance(60_000);
+        assert!(write(&mut stage, Repeat::Never).0.is_ok() && !blames_a_node(&stage));
+    }
+}
+
+#[test]
+fn a_write_that_the_firewalls_of_all_gateways_forbid_is_refused_and_not_of_unknown_outcome() {
+    let mut stage = stage();
+    // Only the refusal at the page's own origin can be read.
+    for (gateway, reaction) in GATEWAYS.into_iter().zip([json(403, "{}"), REFUSED, REFUSED]) {
+        stage.script_url(gateway, behind_proxy("/x", reaction));
+    }
+    stage.run(stage.api.perform_health_check());
+
+    let (result, ..) = write(&mut stage, Repeat::WithKey);
+    assert!(matches!(result, Err(ApiError::Refused { status: 403, .. })), "{result:?}");
+}
+
 #[test]
 fn a_404_of_a_node_does_not_count_against_a_plain_web_server_whose_probes_get_404_too() {
     let mut stage = stage();
