@@ -53,9 +53,10 @@ pub const OF_RELEASES: [&str; 4] = [
 /// The page tests that need other servers, by the beginnings of their names, and their suites.
 pub const OF_SERVERS: [(&str, Suite); 2] =
     [("backends::spring::", Suite::Spring), ("deployment::proxies::", Suite::Proxies)];
-/// The tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
-/// and those in which a busy machine would hide which node is slow, or make a promised time look missed.
-pub const ALONE: [&str; 9] = [
+/// The tests that run alone, by the beginnings of their names: those with a thousand nodes, with constant load or with
+/// several threads, and those in which a busy machine would hide which node is slow, or make a promised time look missed.
+pub const ALONE: [&str; 10] = [
+    "courses::the_monitor_is_true_in_fifty_thousand",
     "openapi::performance_tests_generated",
     "research::observer::",
     "failover::scale::",
