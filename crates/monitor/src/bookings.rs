@@ -36,8 +36,10 @@ pub struct Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Succeeded,
-    /// It was answered with a server error, or its client has left sooner than a page would.
+    /// It was answered with a server error.
     Failed,
+    /// Its client has left before its time was up. Another node may merely have been asked first, so it is held against none.
+    Abandoned,
     /// It was turned away by a limiter or a firewall. A client can bring that about at one node, so it is held against none.
     Blocked,
     /// It was answered with 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
@@ -351,7 +353,7 @@ fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
 /// Returns whether a failed attempt may be held against its node.
 fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
     match outcome {
-        Outcome::Succeeded | Outcome::Blocked => false,
+        Outcome::Succeeded | Outcome::Blocked | Outcome::Abandoned => false,
         Outcome::Unavailable => status.leading() == Some(node),
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
         Outcome::Failed | Outcome::Unanswered => status.reports_quorum,

@@ -140,12 +140,12 @@ impl Drop for Attempt {
     fn drop(&mut self) {
         let mut tally = locked(&self.tally);
         let waited = self.began.elapsed();
-        let is_impatient = matches!(self.end, End::Open) && waited < patience(self.page_timeout);
+        let patience = patience(self.page_timeout);
         let outcome = match self.end {
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
             End::Open if waited < GIVEN_UP_AFTER => return,
-            End::Open if is_impatient => Outcome::Failed,
+            End::Open if waited < patience => Outcome::Abandoned,
             End::Open => Outcome::Unanswered,
         };
 
@@ -154,7 +154,9 @@ impl Drop for Attempt {
         if let Some(Identity { booking, caller, order }) = self.identity.filter(|_| tally.attempts.len() < MOST_KEPT) {
             let began = clock::now().saturating_sub(waited);
             // What one caller brings about by itself counts as one order, whichever seats it wants.
-            let order = caller.filter(|_| outcome == Outcome::Blocked || is_impatient).unwrap_or(order);
+            let order = caller.filter(|_| matches!(outcome, Outcome::Blocked | Outcome::Abandoned)).unwrap_or(order);
+            // A node that has barely served a booking in time is no contrast to one that has not.
+            let booking = booking.filter(|_| !has_succeeded || waited < patience * 3 / 4);
             tally.attempts.push(monitor::Attempt { booking, order, began, outcome });
         }
     }
@@ -359,8 +361,19 @@ mod tests {
     #[test]
     fn a_caller_with_less_patience_than_a_page_has_no_timeouts_and_makes_one_order() {
         let attempts = left_after(GIVEN_UP_AFTER).attempts;
-        assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Failed; 2]);
+        assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Abandoned; 2]);
         assert_eq!(attempts[0].order, attempts[1].order);
+    }
+
+    #[test]
+    fn a_booking_that_succeeds_at_the_last_moment_is_not_compared_with_its_other_attempts() {
+        for (waited_ms, is_compared) in [(2_000, true), (3_900, false)] {
+            let tally = Arc::default();
+            let mut attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally).unwrap();
+            attempt.began -= Duration::from_millis(waited_ms);
+            attempt.end(&answer(201, "application/json"));
+            assert_eq!(taken(&tally).attempts[0].booking.is_some(), is_compared);
+        }
     }
 
     #[test]

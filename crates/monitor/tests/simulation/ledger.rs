@@ -89,11 +89,12 @@ fn a_failure_of_all_nodes_leaves_none_blamed_when_the_first_serves_again() {
 
 /// Regression test: the followers of an older backend were said to fail bookings.
 #[test]
-fn a_node_is_not_blamed_for_a_limiter_or_for_an_error_that_may_only_say_that_it_is_not_the_leader() {
+fn a_node_is_not_blamed_for_a_limiter_an_impatient_client_or_an_error_that_may_only_say_that_it_is_not_the_leader() {
     for (is_terse, outcome, blamed) in [
         (false, Outcome::Failed, 1),
         (false, Outcome::Unavailable, 0),
         (false, Outcome::Blocked, 0),
+        (false, Outcome::Abandoned, 0),
         (true, Outcome::Failed, 0),
     ] {
         let mut page = after(0, &[]);
