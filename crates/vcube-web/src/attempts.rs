@@ -200,8 +200,9 @@ impl Reading {
         self.outcome = match status.as_u16() {
             200..300 if headers::media_type(headers).eq_ignore_ascii_case("text/html") => Some(Outcome::Failed),
             200..300 | 304 => Some(Outcome::Succeeded),
-            // A client can bring a 503 about, by using up its connections.
-            500 | 502 | 504 => Some(Outcome::Failed),
+            // A client can bring these about, by what it sends or by using up its connections.
+            501 | 503 => None,
+            500.. => Some(Outcome::Failed),
             _ => None,
         };
     }
@@ -384,7 +385,8 @@ mod tests {
         };
         assert!(read("/7").is_none());
 
-        for (rest, status) in [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 404), ("", 503)] {
+        let answers = [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 404), ("", 503), ("", 501), ("", 520)];
+        for (rest, status) in answers {
             read(rest).unwrap().hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
         }
         drop(read(""));
@@ -393,6 +395,7 @@ mod tests {
         let expected = [
             (Read::Departures, Outcome::Succeeded),
             (Read::Seats, Outcome::Failed),
+            (Read::Departures, Outcome::Failed),
             (Read::Departures, Outcome::Unanswered),
         ];
         assert_eq!(locked(&tally).reads, expected);
