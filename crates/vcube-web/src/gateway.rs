@@ -381,7 +381,7 @@ mod tests {
         assert_eq!(node.health().fault, None);
 
         probed.ask_for_view(node).await;
-        let observation = locked(&node.view).take().unwrap().observation(0, &[]);
+        let observation = locked(&node.view).take().unwrap().observation(0, &[], &Default::default());
         assert!(
             matches!(observation, monitor::Observation::Asked { reply: monitor::Reply::Report(_), .. }),
             "{observation:?}"

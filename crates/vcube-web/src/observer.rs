@@ -2,6 +2,7 @@
 
 mod words;
 
+use std::ops::Range;
 use std::time::Duration;
 
 use failover::Timestamp;
@@ -18,7 +19,9 @@ use words::Log;
 
 /// How often the status is brought up to date.
 pub const REVIEW_EVERY: Duration = Duration::from_millis(250);
-/// After a longer time between two reviews, the process was stopped.
+/// After this time between two reviews, the process has paused.
+const SHORTEST_PAUSE: Duration = Duration::from_secs(1);
+/// After a longer pause, it has not watched the nodes.
 const LONGEST_STEP: Duration = Duration::from_secs(4);
 
 pub struct Observer {
@@ -38,6 +41,8 @@ struct Run {
     monitor: Monitor,
     ledger: Ledger,
     reviewed: Timestamp,
+    /// When the process last paused.
+    pause: Range<Timestamp>,
 }
 
 impl Run {
@@ -48,6 +53,7 @@ impl Run {
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
             reviewed: clock::now(),
+            pause: Range::default(),
         }
     }
 
@@ -79,7 +85,7 @@ impl Run {
         {
             let (node, health) = (&nodes[index], &healths[index]);
             node.note_maintenance(is_in_maintenance);
-            observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
+            observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed, &self.pause)));
 
             let facts = health.facts.among_others(is_in_maintenance, is_foreign[index]);
             let facts = facts.reached_elsewhere(siblings::reach(siblings, node));
@@ -139,7 +145,7 @@ impl Observer {
     }
 
     fn review(&mut self, nodes: &[Node], siblings: &[Sibling]) {
-        let now = clock::now();
+        let (reviewed, now) = (self.run.reviewed, clock::now());
         let others = Clocks::of_others(siblings, now);
         let has_jumped =
             self.record.as_mut().is_some_and(|record| record.follow_clocks(clock::now_ms(), others.as_deref(), now));
@@ -158,6 +164,9 @@ impl Observer {
             }
         }
         self.run.reviewed = now;
+        if now.since(reviewed) >= SHORTEST_PAUSE {
+            self.run.pause = reviewed..now;
+        }
 
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();

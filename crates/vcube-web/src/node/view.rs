@@ -1,5 +1,7 @@
 //! A node's answer to the request for its view of the others.
 
+use std::ops::Range;
+
 use axum::http::Response;
 use failover::Timestamp;
 use monitor::{Listed, Observation, Reply};
@@ -25,7 +27,8 @@ impl View {
         Self::new(has_passed.then(Response::default), asked)
     }
 
-    pub fn observation(&self, node: usize, listed: &[Listed<'_>]) -> Observation {
+    /// The last `pause` of the gateway itself is no part of the time that the node has taken.
+    pub fn observation(&self, node: usize, listed: &[Listed<'_>], pause: &Range<Timestamp>) -> Observation {
         let reply = match &self.answer {
             None => Reply::Silent,
             Some(answer) if answer.status().is_server_error() => Reply::Failed,
@@ -34,7 +37,8 @@ impl View {
                 None => Reply::Unsupported,
             },
         };
-        Observation::Asked { node, took: self.answered.since(self.asked), reply }
+        let paused = self.answered.min(pause.end).since(self.asked.max(pause.start));
+        Observation::Asked { node, took: self.answered.since(self.asked).saturating_sub(paused), reply }
     }
 }
 
@@ -48,7 +52,7 @@ mod tests {
     fn reply(view: View) -> Reply {
         let view = View { asked: second(5), answered: second(7), ..view };
         let Observation::Asked { node, took, reply } =
-            view.observation(1, &[Listed { id: Some("a"), ..Listed::default() }])
+            view.observation(1, &[Listed { id: Some("a"), ..Listed::default() }], &Range::default())
         else {
             panic!("another observation")
         };
@@ -67,6 +71,19 @@ mod tests {
         assert!(matches!(answered(404, Value::Null), Reply::Unsupported));
         assert!(matches!(reply(View::of_check(true, Timestamp::ZERO)), Reply::Unsupported));
         assert!(matches!(reply(View::of_check(false, Timestamp::ZERO)), Reply::Silent));
+    }
+
+    /// Regression test: a distant node was "unstable", because the gateway's machine kept pausing.
+    #[test]
+    fn a_pause_of_the_gateway_is_no_part_of_the_time_of_a_node() {
+        let view = View { answer: None, asked: second(5), answered: second(9) };
+        for (from, to, expected) in [(6, 9, 1), (4, 10, 0), (1, 4, 4), (10, 12, 4)] {
+            let observation = view.observation(0, &[], &(second(from)..second(to)));
+            assert!(
+                matches!(observation, Observation::Asked { took, .. } if took.as_secs() == expected),
+                "{from} to {to}"
+            );
+        }
     }
 
     #[test]
