@@ -13,6 +13,8 @@ use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, outdated};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
+/// A beginning was seen if a gateway had watched for this time. Two that resume together do not do so in the same millisecond.
+const SEEN_AFTER_MS: u64 = 1_000;
 /// For this time, a booking at one gateway outweighs the failures at another.
 const BOOKING_COUNTS_FOR_MS: u64 = 30_000;
 
@@ -333,7 +335,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
     Some(Incident {
         began: span.start,
-        is_beginning_unseen: !watched.overlaps(span.start.saturating_sub(1)..span.start),
+        is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
         ended,
         end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
         found_at: watched_again.filter(|at| *at < span.end),

@@ -439,3 +439,13 @@ fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_thr
     assert_eq!(after_pause_until(160), [(Unstable, 150, 160)]);
     assert_eq!(after_pause_until(300), [(Unstable, 150, 480)]);
 }
+
+/// Regression test: a node that had frozen in a pause of all machines was down "for 28 s", and not for that "or more".
+#[test]
+fn a_beginning_was_not_seen_if_it_follows_that_of_the_watch_by_a_moment() {
+    for (later_ms, is_unseen) in [(7, true), (1_000, false)] {
+        let mut record = page(&[(Watched, 100, NOW), (Down, 100, 200)], 0);
+        record.ended[0].began += later_ms;
+        assert_eq!(history(&[&of_page(record)]).incidents[0].is_beginning_unseen, is_unseen);
+    }
+}
