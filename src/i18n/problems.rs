@@ -43,6 +43,16 @@ texts! {
             Counted { one: t("{0} member that is not in the list is down"), many: t("{0} members that are not in the list are down") };
         /// For the header, which has little room. Value: a number of members.
         unlisted_down_short: Template<1> = t("{0} en panne"), t("{0} down");
+        /// It follows the number of nodes that may fail. Value: a number of members.
+        unlisted_counted: Counted<1> =
+            Counted {
+                one: t("Cela suppose que {0} membre absent de la liste suit le leader, ce que cette page ne peut pas vérifier."),
+                many: t("Cela suppose que {0} membres absents de la liste suivent le leader, ce que cette page ne peut pas vérifier."),
+            },
+            Counted {
+                one: t("That assumes that {0} member outside the list keeps up with the leader, which this page cannot check."),
+                many: t("That assumes that {0} members outside the list keep up with the leader, which this page cannot check."),
+            };
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

@@ -330,6 +330,12 @@ impl Status {
         }
     }
 
+    /// Returns how many members are counted on that are not in the list. Nobody asks them whether they keep up with the leader.
+    pub fn unlisted_voters(&self) -> usize {
+        // One that seems unlisted may be a listed one that has never told its id.
+        self.unlisted.min(self.size.saturating_sub(self.listed()))
+    }
+
     /// Returns how many members are in the list.
     fn listed(&self) -> usize {
         self.nodes.iter().filter(|node| node.is_member).count()
@@ -418,9 +424,8 @@ impl Status {
         }
 
         let remaining = || (0..self.nodes.len()).filter(|node| remains(*node));
-        // One that seems unlisted may be a listed one that has never told its id.
-        let unlisted = self.unlisted.min(self.size.saturating_sub(self.listed()));
-        let spare_voters = (remaining().count() + unlisted).checked_sub(majority(self.size) + self.counted_twice())?;
+        let voters = remaining().count() + self.unlisted_voters();
+        let spare_voters = voters.checked_sub(majority(self.size) + self.counted_twice())?;
         let spare_leaders = remaining().filter(|node| !at_cut_link.contains(node)).count().checked_sub(1)?;
         Some(spare_voters.min(spare_leaders))
     }
@@ -436,11 +441,11 @@ mod tests {
             NodeStatus { contact: Contact::Steady, is_member: true, is_dependable: true, ..NodeStatus::default() };
         let lost = NodeStatus { contact: Contact::Lost, is_dependable: false, ..well.clone() };
         let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, ..Status::default() };
-        assert_eq!(status.may_fail(), Some(1));
+        assert_eq!((status.may_fail(), status.unlisted_voters()), (Some(1), 1));
         assert!(!status.has_unidentified_voter());
 
         status.nodes.push(lost);
-        assert_eq!(status.may_fail(), Some(0));
+        assert_eq!((status.may_fail(), status.unlisted_voters()), (Some(0), 0));
         assert!(status.has_unidentified_voter());
 
         // It then is the one behind a load balancer in the list.

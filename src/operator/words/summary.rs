@@ -142,7 +142,8 @@ pub fn margin(status: &Status) -> Option<String> {
     let are_all_gone = missing.iter().all(|node| status.nodes[*node].is_gone());
     let are_all_down = are_all_gone
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
-    Some(match (status.may_fail()?, missing.is_empty()) {
+    let may_fail = status.may_fail()?;
+    let sentence = match (may_fail, missing.is_empty()) {
         (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
         (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
@@ -150,7 +151,13 @@ pub fn margin(status: &Status) -> Option<String> {
         (1, true) => text.one_may_fail.to_owned(),
         (spare, true) => text.may_fail.of(spare).number(spare as u64),
         (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
-    })
+    };
+
+    let unlisted = status.unlisted_voters();
+    if may_fail == 0 || unlisted == 0 {
+        return Some(sentence);
+    }
+    Some(format!("{sentence} {}", problems().unlisted_counted.of(unlisted).number(unlisted as u64)))
 }
 
 fn with_needed(sentence: &str, status: &Status) -> String {
