@@ -298,13 +298,13 @@ impl Gateways {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }
 
-        let gateway_error = self.record_response(gateway, &incoming.head);
+        let gateway_error = self.record_response(gateway, &incoming.head, destination);
         self.report_list_version(&incoming.head, gateway_error, destination);
         Ok((incoming, gateway_error))
     }
 
     /// Records what a response shows about its gateway, and returns the error if it is not the node's own.
-    fn record_response(&self, gateway: usize, response: &Response) -> Option<GatewayError> {
+    fn record_response(&self, gateway: usize, response: &Response, destination: &Destination) -> Option<GatewayError> {
         let is_marked = response.header(LIST_VERSION_HEADER).is_some();
         // Some proxies respond with 404 for a server that is gone. A limiter's 429 is to be obeyed, and not evaded.
         let is_error = response.status >= 400 && response.status != 429;
@@ -316,7 +316,8 @@ impl Gateways {
             Some(GatewayError::Busy) => list.record_response(gateway, GatewayState::Busy, self.now()),
             _ => list.record_response(gateway, GatewayState::Up, self.now()),
         });
-        if is_marked || response.status < 300 {
+        // Only the responses for nodes have the mark.
+        if is_marked || (response.status < 300 && destination.node.is_some()) {
             self.0.list.borrow_mut().record_marking(gateway, is_marked);
         }
         error

@@ -183,7 +183,9 @@ fn a_gateway_that_marks_its_responses_is_lost_while_a_proxy_responds_to_everythi
 fn behind_proxy(intercepted: &'static str, reaction: Reaction) -> Script {
     Rc::new(move |request| match working(request) {
         _ if request.url().contains(intercepted) => reaction.clone(),
-        Reaction::Answer { status, body, .. } => json_with(status, &body, "x-node-list", 1),
+        Reaction::Answer { status, body, .. } if request.url().contains("/node/") => {
+            json_with(status, &body, "x-node-list", 1)
+        }
         other => other,
     })
 }
@@ -207,6 +209,24 @@ fn nodes_are_reached_around_a_gateway_whose_proxy_lets_only_its_probes_through()
         stage.advance(60_000);
         assert!(write(&mut stage, Repeat::Never).0.is_ok() && !blames_a_node(&stage));
     }
+}
+
+/// Regression test: the check of the page's own connection made the gateway seem to be a plain web server.
+#[test]
+fn a_gateway_is_known_to_mark_its_responses_although_those_to_other_paths_than_a_nodes_have_no_mark() {
+    let mut stage = stage();
+    let unreachable = json_with(502, r#"{"error":"node_unreachable"}"#, "x-node-list", 1);
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/node/", unreachable.clone())));
+    stage.run(stage.api.perform_health_check());
+
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/node/", REFUSED)));
+    stage.advance(10_000);
+
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/nothing", REFUSED)));
+    stage.script_url(GATEWAYS[0], behind_proxy("/node/", json(403, "")));
+    stage.advance(60_000);
+    let (result, ..) = write(&mut stage, Repeat::Never);
+    assert!(result.is_ok(), "{result:?}");
 }
 
 #[test]
