@@ -44,14 +44,14 @@ texts! {
         /// For the header, which has little room. Value: a number of members.
         unlisted_down_short: Template<1> = t("{0} en panne"), t("{0} down");
         /// It follows the number of nodes that may fail. Value: a number of members.
-        unlisted_counted: Counted<1> =
+        unlisted_in_doubt: Counted<1> =
             Counted {
-                one: t("Cela suppose que {0} membre absent de la liste suit le leader, ce que cette page ne peut pas vérifier."),
-                many: t("Cela suppose que {0} membres absents de la liste suivent le leader, ce que cette page ne peut pas vérifier."),
+                one: t("{0} membre absent de la liste n’est pas compté, car rien ne confirme qu’il suit le leader."),
+                many: t("{0} membres absents de la liste ne sont pas comptés, car rien ne confirme qu’ils suivent le leader."),
             },
             Counted {
-                one: t("That assumes that {0} member outside the list keeps up with the leader, which this page cannot check."),
-                many: t("That assumes that {0} members outside the list keep up with the leader, which this page cannot check."),
+                one: t("{0} member outside the list is not counted, because nothing confirms that it keeps up with the leader."),
+                many: t("{0} members outside the list are not counted, because nothing confirms that they keep up with the leader."),
             };
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",

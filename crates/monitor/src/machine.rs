@@ -325,6 +325,7 @@ impl Monitor {
             unlisted_members: diagnosis.unlisted_members.members(),
             unlisted_ids: unlisted_ids.or(is_complete.then(Vec::new)),
             unlisted: diagnosis.unlisted,
+            sound_unlisted: diagnosis.sound_unlisted,
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,

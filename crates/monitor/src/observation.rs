@@ -112,6 +112,8 @@ pub struct PeerReport {
     pub size: usize,
     /// The peers that are not known to be in the list.
     pub strangers: Vec<Member>,
+    /// How many of them are known to keep up with the log: the author's leader, or the followers that it vouches for as the leader.
+    pub sound_strangers: usize,
     pub tests: Vec<PeerTest>,
     /// The ages and round trips of its tests, if they are so precise that only a copy has the same again.
     pub measurements_ms: Vec<f64>,

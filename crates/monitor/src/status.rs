@@ -188,6 +188,8 @@ pub struct Status {
     pub size: usize,
     /// How many of them run without being listed.
     pub(crate) unlisted: usize,
+    /// How many of those keep up with the log.
+    pub(crate) sound_unlisted: usize,
     /// The links that fail their tests now, including those of nodes that are cut off.
     pub(crate) failing_links: BTreeSet<(usize, usize)>,
     /// The problems of the cluster and of links that may exist without being active.
@@ -300,7 +302,7 @@ impl Status {
     /// Returns whether the peers reach one of the nodes that are called down, without its being known which.
     pub fn has_unidentified_voter(&self) -> bool {
         let lost = || self.nodes.iter().filter(|node| node.is_member && node.contact == Contact::Lost);
-        let explained = self.size.saturating_sub(self.listed()) + lost().filter(|node| node.votes).count();
+        let explained = self.beyond_list() + lost().filter(|node| node.votes).count();
         self.unlisted > explained && lost().any(|node| !node.votes && !node.is_named_by_peers)
     }
 
@@ -330,10 +332,14 @@ impl Status {
         }
     }
 
-    /// Returns how many members are counted on that are not in the list. Nobody asks them whether they keep up with the leader.
-    pub fn unlisted_voters(&self) -> usize {
-        // One that seems unlisted may be a listed one that has never told its id.
-        self.unlisted.min(self.size.saturating_sub(self.listed()))
+    /// Returns how many members run outside the list without being counted on, because no leader says that they keep up.
+    pub fn unlisted_in_doubt(&self) -> usize {
+        self.unlisted.min(self.beyond_list()).saturating_sub(self.sound_unlisted)
+    }
+
+    /// Returns how many members the list lacks. One that seems unlisted may be a listed one that has never told its id.
+    fn beyond_list(&self) -> usize {
+        self.size.saturating_sub(self.listed())
     }
 
     /// Returns how many members are in the list.
@@ -424,7 +430,7 @@ impl Status {
         }
 
         let remaining = || (0..self.nodes.len()).filter(|node| remains(*node));
-        let voters = remaining().count() + self.unlisted_voters();
+        let voters = remaining().count() + self.sound_unlisted.min(self.beyond_list());
         let spare_voters = voters.checked_sub(majority(self.size) + self.counted_twice())?;
         let spare_leaders = remaining().filter(|node| !at_cut_link.contains(node)).count().checked_sub(1)?;
         Some(spare_voters.min(spare_leaders))
@@ -440,12 +446,12 @@ mod tests {
         let well =
             NodeStatus { contact: Contact::Steady, is_member: true, is_dependable: true, ..NodeStatus::default() };
         let lost = NodeStatus { contact: Contact::Lost, is_dependable: false, ..well.clone() };
-        let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, ..Status::default() };
-        assert_eq!((status.may_fail(), status.unlisted_voters()), (Some(1), 1));
+        let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, sound_unlisted: 1, ..Status::default() };
+        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(1), 0));
         assert!(!status.has_unidentified_voter());
 
         status.nodes.push(lost);
-        assert_eq!((status.may_fail(), status.unlisted_voters()), (Some(0), 0));
+        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(0), 0));
         assert!(status.has_unidentified_voter());
 
         // It then is the one behind a load balancer in the list.

@@ -122,6 +122,9 @@ impl RaftNetwork<TypeConfig> for PeerLink {
         let answer = self.send("/raft/append", &request, &option).await?;
         self.unanswered_since = None;
         self.unanswered_entries = 0;
+        if is_accepted(&answer) {
+            self.meters.heard_follower(self.target);
+        }
         Ok(answer)
     }
 
@@ -147,6 +150,10 @@ impl RaftNetwork<TypeConfig> for PeerLink {
     }
 }
 
+fn is_accepted(answer: &AppendEntriesResponse<NodeId>) -> bool {
+    matches!(answer, AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_))
+}
+
 #[derive(Clone)]
 struct Receiver {
     raft: OpenRaft<TypeConfig>,
@@ -169,7 +176,7 @@ async fn append(State(receiver): State<Receiver>, Json(request): Json<Append>) -
     receiver.meters.append_request();
     let Append { vote, prev_log_id, entries, leader_commit, is_unheard } = request;
     let answer = receiver.raft.append_entries(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit }).await;
-    if matches!(answer, Ok(AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_))) {
+    if answer.as_ref().is_ok_and(is_accepted) {
         receiver.meters.set_unheard(is_unheard);
         receiver.meters.heard_leader();
     }

@@ -143,8 +143,9 @@ pub fn margin(status: &Status) -> Option<String> {
     let are_all_down = are_all_gone
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     let may_fail = status.may_fail()?;
+    let in_doubt = status.unlisted_in_doubt();
     let sentence = match (may_fail, missing.is_empty()) {
-        (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
+        (0, _) if status.stops_recur || in_doubt > 0 => evidence().next_may_stop.to_owned(),
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
         (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
@@ -153,11 +154,10 @@ pub fn margin(status: &Status) -> Option<String> {
         (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
     };
 
-    let unlisted = status.unlisted_voters();
-    if may_fail == 0 || unlisted == 0 {
+    if in_doubt == 0 {
         return Some(sentence);
     }
-    Some(format!("{sentence} {}", problems().unlisted_counted.of(unlisted).number(unlisted as u64)))
+    Some(format!("{sentence} {}", problems().unlisted_in_doubt.of(in_doubt).number(in_doubt as u64)))
 }
 
 fn with_needed(sentence: &str, status: &Status) -> String {

@@ -157,6 +157,28 @@ fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_mis
     }
 }
 
+/// Regression test: "2 may fail" counted a member that was cut off from the leader, and two failures stopped bookings.
+#[test]
+fn an_unlisted_member_is_a_spare_only_if_it_leads_or_the_leader_says_that_it_keeps_up() {
+    for (leader, keeping_up, margin) in
+        [(0, json!([1, 2, 3, 4]), (2, 0)), (0, json!([1, 2, 3]), (1, 1)), (0, json!(null), (0, 2)), (4, json!([]), (1, 1))]
+    {
+        let peers = [3, 4].map(|id| json!({ "nodeId": id, "state": "correct" }));
+        let mut observer = Observer::start();
+        for (position, node) in observer.nodes.iter_mut().enumerate() {
+            let keeping_up = Some(&keeping_up).filter(|_| position == leader);
+            let body = json!({ "leaderId": leader, "quorum": true, "peers": peers, "keepingUp": keeping_up });
+            let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
+            node.health.role = Some(if position == leader { Role::Leader } else { Role::Follower });
+            node.reply = Reply::Report(PeerReport { size: 5, ..report });
+        }
+        observer.pass(20);
+
+        let status = observer.status();
+        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(margin.0), margin.1), "{keeping_up}");
+    }
+}
+
 /// Regression test: it "failed health checks, but served calls".
 #[test]
 fn a_node_that_keeps_crashing_and_is_back_before_the_next_report_is_unstable() {

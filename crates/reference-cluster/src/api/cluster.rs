@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use openraft::ServerState;
+use serde::Serialize;
 
 use super::error::ApiError;
 use super::extract::Admin;
@@ -124,8 +125,18 @@ async fn elect(State(app): State<App>, _: Admin) -> Result<(StatusCode, Json<Ele
     Ok((StatusCode::ACCEPTED, Json(elected)))
 }
 
-async fn view(State(app): State<App>) -> Json<ClusterView> {
-    Json(app.cluster_view())
+/// A [`ClusterView`] with a field that was added after that type was released.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct View {
+    #[serde(flatten)]
+    view: ClusterView,
+    keeping_up: Vec<u64>,
+}
+
+async fn view(State(app): State<App>) -> Json<View> {
+    let keeping_up = app.peers.ids().filter(|node| app.keeps_up(*node)).collect();
+    Json(View { view: app.cluster_view(), keeping_up })
 }
 
 impl Node {

@@ -15,9 +15,7 @@ async fn a_maintenance_is_confirmed_with_its_risk_and_is_listed_with_its_reason(
     let browser = &world.browser;
     world.open_and_settle("/admin").await;
     yields(browser, "[data-testid=unlisted-node]", PARTS, &["Member with id 4|answers"]).await;
-    let margin = "2 may fail without any interruption. \
-                  That assumes that 1 member outside the list keeps up with the leader, which this page cannot check.";
-    yields(browser, "[data-testid=cluster-sentence]", CONTENT, &[margin]).await;
+    yields(browser, "[data-testid=cluster-sentence]", CONTENT, &["2 may fail without any interruption."]).await;
 
     the_question_names_the_risk_and_can_be_declined(browser).await;
     a_reason_has_at_most_two_hundred_characters(browser).await;
