@@ -169,7 +169,7 @@ impl Records {
         let sources = Sources {
             are_asked: true,
             gateways: self.0.iter().map(|record| (record.origin.clone(), record.storage())).collect(),
-            last_booking_ms: replicas.iter().filter_map(|replica| replica.last_booking()).max(),
+            last_booking_ms: replicas.iter().filter_map(|replica| replica.last_booking_anywhere()).max(),
         };
         (History::of(&replicas, &machines), sources)
     }

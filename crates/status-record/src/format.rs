@@ -30,6 +30,9 @@ pub struct Page {
     /// `yes`, `no` or `unknown`.
     pub bookings: String,
     pub last_booking: Option<u64>,
+    /// The same for all gateways that this one has heard since its start. Earlier versions do not say.
+    #[serde(default)]
+    pub last_booking_anywhere: Option<u64>,
     pub open: Vec<Entry>,
     /// In the order in which they have ended. They never change.
     pub ended: Vec<Entry>,

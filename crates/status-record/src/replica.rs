@@ -91,6 +91,7 @@ impl Replica {
             ids: Vec::new(),
             bookings: self.page.bookings.clone(),
             last_booking: None,
+            last_booking_anywhere: None,
             open: failing(&self.page.open),
             ended: failing(&self.page.ended),
             notable: failing(&self.page.notable),
@@ -108,10 +109,20 @@ impl Replica {
         &self.page
     }
 
-    /// Returns when a booking last succeeded there, by the browser's clock. A time in the future says nothing.
+    /// Returns when a booking last succeeded there, by the browser's clock.
     pub fn last_booking(&self) -> Option<u64> {
-        let at = self.page.last_booking.filter(|at| *at <= self.heard_ms.saturating_add(CLOCKS_AGREE_WITHIN_MS))?;
-        Some(at.saturating_add_signed(self.ahead_ms.saturating_neg()))
+        self.on_browser_clock(self.page.last_booking?)
+    }
+
+    /// Returns when one last succeeded there or at another gateway, which the browser may not reach.
+    pub fn last_booking_anywhere(&self) -> Option<u64> {
+        self.page.last_booking_anywhere.and_then(|at| self.on_browser_clock(at)).max(self.last_booking())
+    }
+
+    /// A time in the future says nothing.
+    fn on_browser_clock(&self, at: u64) -> Option<u64> {
+        let is_past = at <= self.heard_ms.saturating_add(CLOCKS_AGREE_WITHIN_MS);
+        is_past.then(|| at.saturating_add_signed(self.ahead_ms.saturating_neg()))
     }
 
     /// Returns the incidents in the order in which they have ended, with the open ones last.

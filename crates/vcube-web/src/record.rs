@@ -32,6 +32,8 @@ pub struct Record {
     /// When a booking last succeeded through this process, to date it anew after an adjustment of the clock. Dating the ledger's
     /// time at every review would let it drift against the entries, which the slewing of the clock does not move.
     booked_at: Option<Timestamp>,
+    /// When one last succeeded through any gateway. It is published, but not stored.
+    booked_anywhere_at: Option<Timestamp>,
     writer: Option<Writer>,
 }
 
@@ -56,7 +58,7 @@ impl Record {
     }
 
     fn in_memory(content: Arc<Mutex<Content>>, clock: RecordClock) -> Self {
-        Self { content, clock, recorder: Recorder::default(), booked_at: None, writer: None }
+        Self { content, clock, recorder: Recorder::default(), booked_at: None, booked_anywhere_at: None, writer: None }
     }
 
     /// Returns the time of the record at a moment of the steady clock.
@@ -127,6 +129,7 @@ impl Record {
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
 
+        self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
         if review.attempts.succeeded > 0 {
             self.booked_at = Some(review.now);
             self.note_last_booking();
@@ -138,6 +141,11 @@ impl Record {
 
     pub fn storage(&self) -> Storage {
         locked(&self.content).storage
+    }
+
+    /// Returns the second in which a booking last succeeded through any gateway.
+    fn last_booking_anywhere(&self) -> Option<u64> {
+        self.booked_anywhere_at.map(|at| self.clock.ms(at) / 1_000 * 1_000)
     }
 
     fn note_last_booking(&self) {
@@ -229,6 +237,9 @@ mod tests {
         );
         assert_eq!(keys, ["a", "b"]);
         assert_eq!(last_booking, None, "that booking was made at another gateway");
+
+        record.follow(&review(&status, 16));
+        assert_eq!(record.last_booking_anywhere(), Some(BEGAN_MS + 13_000));
     }
 
     #[test]

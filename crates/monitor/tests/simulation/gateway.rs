@@ -42,6 +42,7 @@ pub struct Gateway {
     /// The attempts to book, each with its end and its node.
     attempts: Vec<(Timestamp, usize, Attempt)>,
     ended: Vec<Incident>,
+    booked_anywhere_at: Option<Timestamp>,
 }
 
 /// A booking in progress.
@@ -76,6 +77,7 @@ impl Gateway {
             clients: Vec::new(),
             attempts: Vec::new(),
             ended: Vec::new(),
+            booked_anywhere_at: None,
         }
     }
 
@@ -197,6 +199,7 @@ impl Gateway {
         let experience = self.ledger.review(now);
         let succeeded_at =
             accounts.iter().map(|account| account.succeeded_at).fold(self.ledger.succeeded_here_at(), Option::max);
+        self.booked_anywhere_at = self.booked_anywhere_at.max(succeeded_at);
         let attempts = Attempts { failed: failed as u32, succeeded_at };
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
@@ -235,6 +238,7 @@ impl Gateway {
         let positions = Positions::of(keys);
         status_record::Page {
             last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
+            last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

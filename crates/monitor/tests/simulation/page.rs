@@ -263,7 +263,7 @@ impl Page {
 
         let machines = Machines { ids: &keys, keys: &[], find_former: &|_| None };
         self.history = History::of(&Vec::from_iter(self.replicas.values()), &machines);
-        let last_booking = self.replicas.values().filter_map(Replica::last_booking).max();
+        let last_booking = self.replicas.values().filter_map(Replica::last_booking_anywhere).max();
         self.monitor.handle(self.history.observations(&keys, last_booking, now_ms, self.now), self.now);
     }
 

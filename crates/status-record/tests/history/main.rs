@@ -206,6 +206,19 @@ fn a_booking_in_the_future_is_not_the_last_one() {
     assert_eq!([NOW - 5, NOW + 3_600].map(booked), [Some(995_000), None]);
 }
 
+/// Regression test: "Bookings stopped" stood while people booked at a gateway that only the page did not reach.
+#[test]
+fn a_gateway_passes_on_the_last_booking_of_the_others_unless_it_lists_other_nodes() {
+    let heard = |at: Option<u64>| {
+        let last_booking_anywhere = at.map(|at| at * 1_000);
+        of_page(Page { last_booking: Some(900_000), last_booking_anywhere, ..Page::default() })
+    };
+
+    let times = [Some(990), Some(NOW + 3_600), None].map(|at| heard(at).last_booking_anywhere());
+    assert_eq!(times, [990_000, 900_000, 900_000].map(Some));
+    assert_eq!(heard(Some(990)).only_failing_bookings().last_booking_anywhere(), None);
+}
+
 #[test]
 fn an_incident_stays_with_its_machine_whatever_the_list_of_its_gateway() {
     let subject = |keys: &str, nodes: Vec<usize>, former: &str| {

@@ -49,7 +49,8 @@ pub async fn respond(observer: &Mutex<Observer>, request: &Parts) -> Response {
 
 fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     let observer = locked(observer);
-    let content = Arc::clone(&observer.record.as_ref().ok_or(Failure::NoSuchCall)?.content);
+    let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
+    let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
     let bookings = observer.status().bookings.as_str().to_owned();
     let ids = observer.ids().to_vec();
     drop(observer);
@@ -64,7 +65,7 @@ fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     }
 
     let (before, count) = number("before")?.map_or((u64::MAX, LATEST), |before| (before, EARLIER));
-    let page = Page { ids, bookings, ..locked(&content).page(before, count) };
+    let page = Page { ids, bookings, last_booking_anywhere, ..locked(&content).page(before, count) };
     Ok(serde_json::to_string(&page).unwrap_or_default())
 }
 
