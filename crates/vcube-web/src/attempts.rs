@@ -1,18 +1,20 @@
-//! Counts how the attempts to book end, and the reads that precede them.
+//! Counts how the attempts to book end.
+
+mod reading;
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::AddAssign;
 use std::sync::{Arc, LazyLock, Mutex};
-use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
+use axum::http::{HeaderValue, Method, Response, StatusCode};
 use monitor::{ANSWERS_WITHIN, Outcome, Read};
 use ring::digest::{Context, SHA256};
 
 use crate::{clock, headers, locked};
+pub use reading::Reading;
 
 /// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
@@ -162,74 +164,6 @@ impl Drop for Attempt {
     }
 }
 
-/// A read in progress. Like an [`Attempt`], it is counted when it is dropped, which is with the body of its response.
-pub struct Reading {
-    tally: Arc<Mutex<Tally>>,
-    read: Read,
-    /// A client that leaves sooner may have been served by another node.
-    patience: Duration,
-    /// Since when it waits for the node, as opposed to its client.
-    waits_since: Option<Instant>,
-    /// `None` for a response that says nothing about the node.
-    outcome: Option<Outcome>,
-}
-
-impl Reading {
-    /// Returns `None` for a call that a traveller can book without, and if the sample is full.
-    pub fn begin(head: &Parts, call: &str, tally: &Arc<Mutex<Tally>>, page_timeout: Duration) -> Option<Self> {
-        if head.method != Method::GET {
-            return None;
-        }
-
-        let read = match call.strip_prefix("/api/integrated/vehicles")?.split('?').next()? {
-            "" => Read::Departures,
-            rest if rest.ends_with("/seats") => Read::Seats,
-            _ => return None,
-        };
-        if locked(tally).reads.len() >= MOST_KEPT {
-            return None;
-        }
-
-        let (patience, waits_since) = (patience(page_timeout), Some(Instant::now()));
-        Some(Self { tally: tally.clone(), read, patience, waits_since, outcome: None })
-    }
-
-    /// Takes the head of the response.
-    pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
-        self.waits_since = None;
-        self.outcome = match status.as_u16() {
-            200..300 if headers::media_type(headers).eq_ignore_ascii_case("text/html") => Some(Outcome::Failed),
-            200..300 | 304 => Some(Outcome::Succeeded),
-            // A client can bring these about, by what it sends or by using up its connections.
-            501 | 503 => None,
-            500.. => Some(Outcome::Failed),
-            _ => None,
-        };
-    }
-
-    /// Takes what has come of waiting for the next part of the body.
-    pub fn follow<Data, Error>(&mut self, part: &Poll<Option<Result<Data, Error>>>) {
-        self.waits_since = part.is_pending().then(|| self.waits_since.unwrap_or_else(Instant::now));
-        if matches!(part, Poll::Ready(Some(Err(_)))) {
-            self.outcome = Some(Outcome::Failed);
-        }
-    }
-}
-
-impl Drop for Reading {
-    fn drop(&mut self) {
-        let outcome = match self.waits_since {
-            Some(since) => (since.elapsed() >= self.patience).then_some(Outcome::Unanswered),
-            None => self.outcome,
-        };
-
-        let mut tally = locked(&self.tally);
-        if tally.reads.len() < MOST_KEPT {
-            tally.reads.extend(outcome.map(|outcome| (self.read, outcome)));
-        }
-    }
-}
-
 /// Returns a number that is the same at every gateway. It is published, and hides its parts as long as the token or the
 /// idempotency key cannot be guessed.
 fn digest(parts: [&[u8]; 4]) -> u64 {
@@ -251,15 +185,9 @@ pub fn patience(page_timeout: Duration) -> Duration {
 
 #[cfg(test)]
 mod tests {
-    use axum::body::{Body, Bytes};
     use axum::http::Request;
-    use axum::response::Html;
-    use axum::{Json, Router};
-    use futures_util::StreamExt as _;
 
     use super::*;
-    use crate::gateway::Target;
-    use crate::testing::{VISITOR, configuration, gateway, serve};
 
     const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -374,56 +302,6 @@ mod tests {
             attempt.began -= Duration::from_millis(waited_ms);
             attempt.end(&answer(201, "application/json"));
             assert_eq!(taken(&tally).attempts[0].booking.is_some(), is_compared);
-        }
-    }
-
-    #[test]
-    fn a_read_of_departures_or_seats_counts_if_it_is_served_fails_or_is_waited_for_in_vain() {
-        let tally = Arc::default();
-        let read = |rest: &str| {
-            Reading::begin(&head(Method::GET, None), &format!("/api/integrated/vehicles{rest}"), &tally, PAGE_TIMEOUT)
-        };
-        assert!(read("/7").is_none());
-
-        let answers = [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 404), ("", 503), ("", 501), ("", 520)];
-        for (rest, status) in answers {
-            read(rest).unwrap().hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
-        }
-        drop(read(""));
-        read("").unwrap().patience = Duration::ZERO;
-
-        let expected = [
-            (Read::Departures, Outcome::Succeeded),
-            (Read::Seats, Outcome::Failed),
-            (Read::Departures, Outcome::Failed),
-            (Read::Departures, Outcome::Unanswered),
-        ];
-        assert_eq!(locked(&tally).reads, expected);
-    }
-
-    /// Regression test: everything was said to work while a proxy cut off the seats.
-    #[tokio::test]
-    async fn a_read_has_failed_if_its_body_breaks_off_or_is_a_web_page() {
-        let breaking = async || {
-            let parts = futures_util::stream::iter([Ok("["), Err("cut")]);
-            Body::from_stream(parts.then(async |part| {
-                tokio::task::yield_now().await;
-                part
-            }))
-        };
-        let cases = [
-            (Router::new().fallback(Json([1])), Outcome::Succeeded),
-            (Router::new().fallback(Html("Welcome")), Outcome::Failed),
-            (Router::new().fallback(breaking), Outcome::Failed),
-        ];
-
-        for (node, outcome) in cases {
-            let gateway = gateway(&configuration(&serve(node).await, ""));
-            let target = Target::Node { index: 0, call: "/api/integrated/vehicles" };
-            let response = gateway.answer(target, head(Method::GET, None), Bytes::new(), VISITOR, None).await;
-            let _ = axum::body::to_bytes(response.into_body(), usize::MAX).await;
-
-            assert_eq!(locked(&gateway.nodes[0].attempts).reads, [(Read::Departures, outcome)]);
         }
     }
 
