@@ -155,10 +155,12 @@ impl MyTrips {
         self.all.value().with(|all| all.iter().flatten().flat_map(|trip| &trip.seats).any(is_it))
     }
 
-    /// Returns whether the traveller holds this seat of this vehicle.
-    pub fn holds(self, vehicle_id: &str, seat_id: &str) -> bool {
-        let is_it = |trip: &Trip| trip.held().any(|held| held.reservation.seat_id == seat_id);
-        self.all.value().with(|all| all.iter().flatten().filter(|trip| trip.vehicle_id == vehicle_id).any(is_it))
+    /// Returns the ids of the seats that the traveller holds in this vehicle.
+    pub fn held_seats(self, vehicle_id: &str) -> Vec<String> {
+        self.all.value().with(|all| {
+            let held = all.iter().flatten().filter(|trip| trip.vehicle_id == vehicle_id).flat_map(Trip::held);
+            held.map(|seat| seat.reservation.seat_id.clone()).collect()
+        })
     }
 
     fn record(self, vehicle_id: &str) -> Record {

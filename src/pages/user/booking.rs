@@ -76,6 +76,8 @@ pub struct Booking {
     pub plan: Remote<SeatPlan>,
     /// The seats of the selected vehicle, as they are offered.
     pub seats: Memo<Vec<Seat>>,
+    /// The ids of those that the traveller holds.
+    pub held: Memo<Vec<String>>,
     pub trips: MyTrips,
     pub orders: Orders,
     /// The selected vehicle. It is stored in the URL, so that links, reloads and the back button work.
@@ -115,6 +117,7 @@ impl Booking {
                 offered.map(|vehicle| (offer(vehicle, trips), vehicle.clone())).collect::<Vec<_>>()
             })
         });
+        let held = Memo::new(move |_| vehicle_id.get().map(|vehicle| trips.held_seats(&vehicle)).unwrap_or_default());
         let state = Self {
             route,
             session: expect_context(),
@@ -125,7 +128,8 @@ impl Booking {
             offers,
             free,
             plan,
-            seats: offered_seats(vehicle_id, plan, trips),
+            seats: offered_seats(vehicle_id, plan, held),
+            held,
             trips,
             orders: expect_context(),
             vehicle_id,
@@ -317,11 +321,11 @@ impl Booking {
 
 /// Follows the seats of the `chosen` vehicle. The plan may come from a node that has yet to learn of a booking, as after a reload,
 /// so a seat that the traveller holds is never free.
-fn offered_seats(chosen: Memo<Option<String>>, plan: Remote<SeatPlan>, trips: MyTrips) -> Memo<Vec<Seat>> {
+fn offered_seats(chosen: Memo<Option<String>>, plan: Remote<SeatPlan>, held: Memo<Vec<String>>) -> Memo<Vec<Seat>> {
     Memo::new(move |_| {
-        let chosen = chosen.get().unwrap_or_default();
+        let (chosen, held) = (chosen.get().unwrap_or_default(), held.get());
         let offered =
-            |seat: &Seat| Seat { available: seat.available && !trips.holds(&chosen, &seat.id), ..seat.clone() };
+            |seat: &Seat| Seat { available: seat.available && !held.contains(&seat.id), ..seat.clone() };
         plan.value().with(|plan| match plan {
             // The seats of a previously selected vehicle are about to be replaced.
             Some(SeatPlan { vehicle_id, seats }) if *vehicle_id == chosen => seats.iter().map(offered).collect(),

@@ -124,7 +124,7 @@ fn seat_view(
     let is_available = of(id.clone());
     let available = Memo::new(move |_| state.seats.with(&is_available));
     let own = id.clone();
-    let mine = Memo::new(move |_| state.vehicle_id.get().is_some_and(|vehicle| state.trips.holds(&vehicle, &own)));
+    let mine = Memo::new(move |_| state.held.read().contains(&own));
     let this = id.clone();
     let chosen = Memo::new(move |_| state.chosen_seats().iter().any(|seat| seat.id == this));
     let (picked, reached, stop) = (id.clone(), id.clone(), id.clone());
