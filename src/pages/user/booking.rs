@@ -324,8 +324,7 @@ impl Booking {
 fn offered_seats(chosen: Memo<Option<String>>, plan: Remote<SeatPlan>, held: Memo<Vec<String>>) -> Memo<Vec<Seat>> {
     Memo::new(move |_| {
         let (chosen, held) = (chosen.get().unwrap_or_default(), held.get());
-        let offered =
-            |seat: &Seat| Seat { available: seat.available && !held.contains(&seat.id), ..seat.clone() };
+        let offered = |seat: &Seat| Seat { available: seat.available && !held.contains(&seat.id), ..seat.clone() };
         plan.value().with(|plan| match plan {
             // The seats of a previously selected vehicle are about to be replaced.
             Some(SeatPlan { vehicle_id, seats }) if *vehicle_id == chosen => seats.iter().map(offered).collect(),

@@ -91,6 +91,16 @@ impl Forwarding {
     }
 }
 
+/// Why another gateway may bring an answer that one has not.
+enum Obstacle {
+    /// The gateway has turned the request away, or the request has been withdrawn from it.
+    Declined,
+    /// The gateway is down.
+    Gateway,
+    /// It is up, and something between the page and the node has failed, which may be the node itself.
+    Way,
+}
+
 /// A request that waits for its response. The core ends one that has timed out by dropping it.
 struct Waiting<'a> {
     gateways: &'a Gateways,
@@ -167,20 +177,17 @@ impl Gateways {
                 self.0.list.borrow_mut().avoid_for(node, blind);
             }
 
-            let tries_next_gateway = match &forwarding {
-                Forwarding::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed))
-                | Forwarding::Abandoned => true,
-                _ if forwarding.is_anonymous() && !self.probe(gateway).await => may_resend,
-                // A second copy could turn the refusal of a firewall into an unknown outcome.
-                Forwarding::Responded(incoming, _) if is_write && incoming.head.status < 500 => false,
+            let tries_next_gateway = match self.find_obstacle(gateway, &forwarding, is_write).await {
+                None => false,
+                Some(Obstacle::Declined) => true,
+                Some(Obstacle::Gateway) => may_resend,
                 // One other gateway is asked. A health check asks all, to find the way.
-                _ if self.may_be_fault_of_way(gateway, &forwarding) => {
+                Some(Obstacle::Way) => {
                     blind_gateway = Some(gateway);
                     let needs_confirmation = may_confirm_unreachable && self.has_listed_alternative(&untried);
                     may_confirm_unreachable &= request.is_health_check;
                     needs_confirmation
                 }
-                _ => false,
             };
 
             last_gateway = Some(gateway);
@@ -195,11 +202,26 @@ impl Gateways {
         (last_forwarding.into_result(is_write && may_have_reached_node), last_gateway)
     }
 
-    /// Returns whether a gateway that is up has failed to bring an answer of the node, which another one might. One that marks its
-    /// responses says so itself when a node fails, so any other failure is that of a proxy or of the network in front of it.
-    fn may_be_fault_of_way(&self, gateway: usize, forwarding: &Forwarding) -> bool {
-        matches!(forwarding, Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)))
-            || (forwarding.is_anonymous() && self.read(|list| list.marks_responses(gateway)))
+    /// Returns what may have kept the node's answer from arriving through a gateway; `None` if the result stands.
+    async fn find_obstacle(&self, gateway: usize, forwarding: &Forwarding, is_write: bool) -> Option<Obstacle> {
+        if forwarding.was_rejected() || matches!(forwarding, Forwarding::Abandoned) {
+            return Some(Obstacle::Declined);
+        }
+        if matches!(forwarding, Forwarding::Responded(_, Some(GatewayError::NodeUnreachable))) {
+            return Some(Obstacle::Way);
+        }
+        if !forwarding.is_anonymous() {
+            return None;
+        }
+        if !self.probe(gateway).await {
+            return Some(Obstacle::Gateway);
+        }
+
+        // A gateway that marks its responses says so itself when a node fails, so this is the failure of a proxy or of the network.
+        let is_of_proxy = self.read(|list| list.marks_responses(gateway));
+        // A second copy of a write could turn the refusal of a firewall into an unknown outcome.
+        let is_refusal = matches!(forwarding, Forwarding::Responded(incoming, _) if incoming.head.status < 500);
+        (is_of_proxy && !(is_write && is_refusal)).then_some(Obstacle::Way)
     }
 
     /// Returns the first of the `untried` gateways that is up. One that is down is tried last, because it may be back.

@@ -25,9 +25,14 @@ fn working(request: &Request) -> Reaction {
 }
 
 fn stage() -> Stage {
+    stage_with(GATEWAYS.map(|_| Rc::new(working) as Script))
+}
+
+/// Returns a stage whose gateways have responded like this from the beginning.
+fn stage_with(scripts: [Script; 3]) -> Stage {
     let nodes = ["/node/0", "/node/1", "/node/2"].map(NodeUrl::from_normalized);
     let mut stage = Stage::new(0);
-    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(working)));
+    GATEWAYS.iter().zip(scripts).for_each(|(gateway, script)| stage.script_url(gateway, script));
     stage.api.use_gateways(&GATEWAYS.map(String::from), &nodes);
     stage.api.set_nodes(&nodes);
     stage.api.set_identity(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
@@ -190,6 +195,10 @@ fn behind_proxy(intercepted: &'static str, reaction: Reaction) -> Script {
     })
 }
 
+fn marking() -> Script {
+    behind_proxy("/nothing", REFUSED)
+}
+
 /// Regression test: the nodes were "down", although the other gateways reached them.
 #[test]
 fn nodes_are_reached_around_a_gateway_whose_proxy_lets_only_its_probes_through() {
@@ -198,7 +207,7 @@ fn nodes_are_reached_around_a_gateway_whose_proxy_lets_only_its_probes_through()
         [(json(503, ""), true), (REFUSED, true), (json(403, ""), false), (json(404, ""), false)]
     {
         let mut stage = stage();
-        GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/nothing", REFUSED)));
+        GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, marking()));
         stage.run(stage.api.perform_health_check());
         stage.script_url(GATEWAYS[0], behind_proxy("/node/", reaction));
 
@@ -209,6 +218,20 @@ fn nodes_are_reached_around_a_gateway_whose_proxy_lets_only_its_probes_through()
         stage.advance(60_000);
         assert!(write(&mut stage, Repeat::Never).0.is_ok() && !blames_a_node(&stage));
     }
+}
+
+#[test]
+fn a_gateway_whose_proxy_has_never_let_a_node_answer_is_taken_to_mark_its_responses_like_the_others() {
+    let mut stage = stage_with([behind_proxy("/node/", json(503, "")), marking(), marking()]);
+    stage.advance(60_000);
+    assert!(stage.api.snapshot().nodes[0].state.usable() && write(&mut stage, Repeat::Never).0.is_ok());
+}
+
+#[test]
+fn a_server_that_has_never_marked_a_response_is_not_lost_because_its_probe_gets_the_same_error_as_a_call() {
+    let mut stage = stage_with([always(json(404, "")), marking(), marking()]);
+    stage.advance(60_000);
+    assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
 }
 
 /// Regression test: the check of the page's own connection made the gateway seem to be a plain web server.
@@ -222,7 +245,7 @@ fn a_gateway_is_known_to_mark_its_responses_although_those_to_other_paths_than_a
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/node/", REFUSED)));
     stage.advance(10_000);
 
-    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, behind_proxy("/nothing", REFUSED)));
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, marking()));
     stage.script_url(GATEWAYS[0], behind_proxy("/node/", json(403, "")));
     stage.advance(60_000);
     let (result, ..) = write(&mut stage, Repeat::Never);

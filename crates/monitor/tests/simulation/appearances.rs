@@ -160,9 +160,12 @@ fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_mis
 /// Regression test: "2 may fail" counted a member that was cut off from the leader, and two failures stopped bookings.
 #[test]
 fn an_unlisted_member_is_a_spare_only_if_it_leads_or_the_leader_says_that_it_keeps_up() {
-    for (leader, keeping_up, margin) in
-        [(0, json!([1, 2, 3, 4]), (2, 0)), (0, json!([1, 2, 3]), (1, 1)), (0, json!(null), (0, 2)), (4, json!([]), (1, 1))]
-    {
+    for (leader, keeping_up, margin) in [
+        (0, json!([1, 2, 3, 4]), (2, 0)),
+        (0, json!([1, 2, 3]), (1, 1)),
+        (0, json!(null), (0, 2)),
+        (4, json!([]), (1, 1)),
+    ] {
         let peers = [3, 4].map(|id| json!({ "nodeId": id, "state": "correct" }));
         let mut observer = Observer::start();
         for (position, node) in observer.nodes.iter_mut().enumerate() {

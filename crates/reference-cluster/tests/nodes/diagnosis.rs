@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use crate::support::cluster_with;
 use reference_cluster::wire::{ClusterView, PeerState};
-use serde_json::Value;
 use reference_cluster::{Client, Cluster, ClusterOptions};
+use serde_json::Value;
 
 /// The test interval.
 const INTERVAL: Duration = Duration::from_secs(1);
