@@ -137,19 +137,9 @@ impl Status {
 
     fn can_elect(&self) -> bool {
         let can_vote = |node: usize| self.nodes[node].answers() && self.problem(Key::CutOff(node)).is_none();
-        let mut lost_votes = vec![0; self.nodes.len()];
-        for problem in &self.problems {
-            if let Key::Link(one, other) = problem.key
-                && can_vote(one)
-                && can_vote(other)
-            {
-                lost_votes[one] += 1;
-                lost_votes[other] += 1;
-            }
-        }
-
+        let cuts = self.cuts_among(can_vote);
         let voters: Vec<usize> = (0..self.nodes.len()).filter(|node| can_vote(*node)).collect();
-        let has_enough = |node: &usize| voters.len() + self.unlisted - lost_votes[*node] >= self.needed();
+        let has_enough = |node: &usize| voters.len() + self.unlisted - cuts.get(node).unwrap_or(&0) >= self.needed();
         self.short_of_majority() == 0 && voters.iter().any(has_enough)
     }
 

@@ -1,6 +1,6 @@
 //! The condition of the cluster, and the arithmetic of what can be spared.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use failover::{FailureReason, Maintenance};
 
@@ -411,29 +411,36 @@ impl Status {
         self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
     }
 
-    /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches
-    /// all others.
+    /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
+    /// log, and then votes for no other.
     pub(crate) fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
         if self.bookings == Bookings::No || self.stops_recur {
             return None;
         }
 
         let remains = |node: usize| self.nodes[node].is_dependable && !stopped.contains(&node);
-        let mut at_cut_link = Vec::new();
+        let listed = (0..self.nodes.len()).filter(|node| remains(*node)).count();
+        let voters = listed + self.sound_unlisted.min(self.beyond_list());
+        let most_cuts = self.cuts_among(remains).into_values().max().unwrap_or(0);
+        let spare = voters.checked_sub(majority(self.size) + self.counted_twice() + most_cuts)?;
+
+        // Pages need a listed one.
+        Some(spare.min(listed.checked_sub(1)?))
+    }
+
+    /// Returns how many cut links each of these nodes has to the others, if it has any.
+    pub(crate) fn cuts_among(&self, is_among: impl Fn(usize) -> bool) -> BTreeMap<usize, usize> {
+        let mut cuts = BTreeMap::new();
         for problem in &self.problems {
             if let Key::Link(one, other) = problem.key
-                && remains(one)
-                && remains(other)
+                && is_among(one)
+                && is_among(other)
             {
-                at_cut_link.extend([one, other]);
+                *cuts.entry(one).or_default() += 1;
+                *cuts.entry(other).or_default() += 1;
             }
         }
-
-        let remaining = || (0..self.nodes.len()).filter(|node| remains(*node));
-        let voters = remaining().count() + self.sound_unlisted.min(self.beyond_list());
-        let spare_voters = voters.checked_sub(majority(self.size) + self.counted_twice())?;
-        let spare_leaders = remaining().filter(|node| !at_cut_link.contains(node)).count().checked_sub(1)?;
-        Some(spare_voters.min(spare_leaders))
+        cuts
     }
 }
 

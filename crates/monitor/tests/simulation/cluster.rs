@@ -196,10 +196,29 @@ impl Cluster {
 
     /// Returns whether a client with this `luck` could book in the next second, if these nodes were stopped.
     pub fn books(&self, luck: u8, stopped: impl IntoIterator<Item = usize>) -> bool {
-        let mut rest = self.clone();
-        rest.defects.extend(stopped.into_iter().map(|node| (node, Defect::Killed)));
+        let mut rest = self.without(stopped);
         rest.advance();
         rest.nodes().any(|node| matches!(rest.answer(node, Request::Booking, 0, luck), Effect::Delay(_)))
+    }
+
+    /// Returns whether there would be a leader without these nodes, whichever follower had been the only one to get the last entry.
+    /// That one votes for no other.
+    pub fn elects_whoever_is_ahead(&self, stopped: impl IntoIterator<Item = usize>) -> bool {
+        let rest = self.without(stopped);
+        let wins = |candidate: usize, ahead: usize| {
+            let votes = rest.nodes().filter(|peer| rest.acknowledges(candidate, *peer));
+            let votes = votes.filter(|peer| *peer != ahead || candidate == ahead);
+            rest.keeps_up(candidate) && 2 * votes.count() > rest.logs.len()
+        };
+
+        let mut followers = self.nodes().filter(|node| self.acknowledges(self.leader, *node));
+        rest.leader().is_some() || followers.all(|ahead| rest.nodes().any(|candidate| wins(candidate, ahead)))
+    }
+
+    fn without(&self, stopped: impl IntoIterator<Item = usize>) -> Self {
+        let mut rest = self.clone();
+        rest.defects.extend(stopped.into_iter().map(|node| (node, Defect::Killed)));
+        rest
     }
 
     /// Returns whether what answers at the address of a node says only that it is up.

@@ -325,7 +325,8 @@ impl<'a> Trial<'a> {
 
                 let count = set.count_ones() as usize;
                 if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
-                    prop_assert!(worst.books(LUCKY, stopped()), "2 {who}: {set:b} {}", self.describe(status));
+                    let goes_on = worst.books(LUCKY, stopped()) && worst.elects_whoever_is_ahead(stopped());
+                    prop_assert!(goes_on, "2 {who}: {set:b} {}", self.describe(status));
                 }
             }
         }
