@@ -271,11 +271,19 @@ impl Ledger {
         }
 
         let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
-        match explanation(attempt.outcome, node, status) {
+        let explanation = explanation(attempt.outcome, node, status);
+        let streak = match explanation {
             Explanation::Absence => return,
-            Explanation::Stop => return self.explained.fail(attempt, now),
-            Explanation::FailingCalls if !is_blamed => self.explained.fail(attempt, now),
-            Explanation::FailingCalls | Explanation::None => self.streak.fail(attempt, now),
+            Explanation::Stop => &mut self.explained,
+            Explanation::FailingCalls if !is_blamed => &mut self.explained,
+            Explanation::FailingCalls | Explanation::None => &mut self.streak,
+        };
+        // An attempt that hangs ends long after its booking may have succeeded at another node.
+        if self.successes.back() <= Some(&attempt.began) {
+            streak.fail(attempt, now);
+        }
+        if matches!(explanation, Explanation::Stop) {
+            return;
         }
 
         self.failing.insert(node);

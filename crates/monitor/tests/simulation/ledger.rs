@@ -257,18 +257,34 @@ fn timeouts_at_a_silent_node_are_failing_bookings_only_if_no_report_says_that_ot
 }
 
 #[test]
-fn bookings_that_hang_have_failed_since_the_first_was_sent_unless_one_succeeded_meanwhile() {
+fn bookings_that_hang_have_failed_since_the_first_that_was_sent_after_the_last_success() {
     let page = after(0, &[]);
-    for (succeeded, since) in [(0, 1), (3, 3)] {
+    for (succeeded, since) in [(0, 1), (3, 4)] {
         let mut ledger = Ledger::default();
         ledger.hear_of_success(second(succeeded));
-        for at in [1, 4, 6] {
+        for at in [1, 4, 6, 9] {
             ledger.count(&[(0, keyless(at, Outcome::Unanswered))], page.status(), second(at + 5));
         }
 
-        let failures = ledger.review(second(11)).failures.expect("failing bookings");
+        let failures = ledger.review(second(14)).failures.expect("failing bookings");
         assert_eq!(failures.since.since(second(0)).as_secs(), since);
     }
+}
+
+/// Regression test: on a quiet night, each booking succeeded within 2 s, and "bookings were failing" between them.
+#[test]
+fn attempts_that_time_out_after_their_booking_has_succeeded_count_only_against_their_nodes() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let mut blamed = Vec::new();
+    for at in [1, 12, 23] {
+        blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Failed)]);
+        assert_eq!(ledger.review(second(at)).failures, None, "at {at} s");
+
+        blamed_after(&mut ledger, &page, (at, at + 1), &[(2, Outcome::Succeeded)]);
+        blamed = blamed_after(&mut ledger, &page, (at, at + 5), &[(1, Outcome::Unanswered); 3]);
+    }
+    assert_eq!(blamed, [0, 1]);
 }
 
 #[test]
