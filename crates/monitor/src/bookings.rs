@@ -63,6 +63,8 @@ pub struct Experience {
     /// The nodes that fail travellers' reads, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,
+    /// Those of them whose bookings have failed through the observer itself. The others are blamed on the word of another gateway.
+    pub blamed_here: BTreeSet<usize>,
     /// The nodes that serve at present, but have failed again and again since then.
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
 }
@@ -226,6 +228,7 @@ impl Ledger {
             is_success_outdated,
             lost_at,
             failing_nodes,
+            blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
         }
     }

@@ -456,6 +456,7 @@ impl Monitor {
             lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
             elsewhere: evidence.dispute().verdict,
+            is_blamed_here: self.tracks.experience.blamed_here.contains(&node),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),

@@ -81,6 +81,8 @@ pub struct NodeStatus {
     pub is_check_intercepted: bool,
     /// Whether another gateway reaches it, if the observer does not.
     pub elsewhere: Elsewhere,
+    /// It is blamed for bookings that have failed through the observer itself.
+    pub is_blamed_here: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.

@@ -83,6 +83,11 @@ impl Suspect {
         self.witness == Witness::Own
     }
 
+    /// Returns whether it has only the word of another gateway, which is the one to see the node recover.
+    pub fn is_hearsay(&self) -> bool {
+        self.witness == Witness::Other
+    }
+
     pub fn is_blamed(&self) -> bool {
         self.is_blamed
     }
@@ -157,7 +162,7 @@ impl Suspect {
     /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real. And one
     /// that is blamed on the word of another gateway may fail only there.
     fn has_served_in_a_row(&self, now: Timestamp) -> bool {
-        let can_tell = !self.is_blamed || self.witness != Witness::Other;
+        let can_tell = !self.is_blamed || !self.is_hearsay();
         can_tell && self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
     }
 

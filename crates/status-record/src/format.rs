@@ -84,7 +84,8 @@ pub struct Entry {
     /// Of a node that was down or unreachable: another gateway has reached it all that time.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub refuted: bool,
-    /// Of a node that fails calls, is cut off or is unreachable: only the gateway's own requests show it. Earlier versions do not say.
+    /// Of a node that fails calls, is cut off or is unreachable: only the gateway's own requests show it, or the word of another
+    /// gateway, and no traveller's call there. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub probed: bool,
     /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.

@@ -264,6 +264,9 @@ impl Recorder {
         let is_probed = match (problem.key, problem.recorded_as) {
             (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),
             (Key::Absent(node), Fault::Forbidden) => !moment.status.nodes[node].is_named_by_peers,
+            (Key::FailingCalls(node), Fault::FailingCalls(Failing::Bookings)) => {
+                !moment.status.nodes[node].is_blamed_here
+            }
             (_, fault) => matches!(fault, Fault::FailingCalls(Failing::Calls | Failing::Checks)),
         };
         Incident {

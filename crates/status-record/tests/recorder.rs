@@ -392,9 +392,12 @@ fn a_node_has_not_recovered_because_it_is_taken_out_of_service() {
 #[test]
 fn an_incident_says_which_requests_its_node_fails_now_and_whether_travellers_have_ever_met_that() {
     let mut gateway = Gateway::new();
-    let seen = [Failing::Checks, Failing::Bookings, Failing::Checks].map(|failing| {
+    let course =
+        [(Failing::Checks, false), (Failing::Bookings, false), (Failing::Bookings, true), (Failing::Checks, false)];
+    let seen = course.map(|(failing, is_blamed_here)| {
+        gateway.status.nodes[0].is_blamed_here = is_blamed_here;
         let changed = gateway.at(22, &[problem(Key::FailingCalls(0), Fault::FailingCalls(failing), 20)], 0).remove(0);
         (changed.failing() == Some(failing), changed.is_probed)
     });
-    assert_eq!(seen, [(true, true), (true, false), (true, false)]);
+    assert_eq!(seen, [(true, true), (true, true), (true, false), (true, false)]);
 }

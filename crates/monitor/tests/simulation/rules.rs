@@ -477,3 +477,39 @@ fn a_page_that_can_no_longer_load_the_records_judges_by_itself_which_node_is_slo
     page.pass(30);
     assert_eq!(problems(&page), [Key::Slow(1)]);
 }
+
+/// Returns a page with two gateways, of which the first has seen node 0 fail bookings, and the other has adopted that verdict.
+fn with_adopted_verdict() -> Page {
+    let mut page = after(0, &[]);
+    page.gateways.push(Gateway::start(1, &page.cluster, page.now));
+    page.cluster.defects.push((0, on_bookings(Effect::Fail)));
+    page.pass(40);
+    assert!(page.gateways[1].status().problem(Key::FailingCalls(0)).is_some());
+    page
+}
+
+/// Regression test: the node "failed bookings" for ten minutes, while it took all of them.
+#[test]
+fn a_verdict_ends_with_that_of_its_witness_although_a_gateway_that_has_adopted_it_does_not_hear_that() {
+    let mut page = with_adopted_verdict();
+    page.gateways[1].is_deaf = true;
+    page.pass(20);
+    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
+
+    page.cluster.defects.clear();
+    page.pass(50);
+    assert_eq!(problems(&page), []);
+}
+
+/// Regression test: a gateway came back from its upgrade with the blame of a node that had been repaired meanwhile.
+#[test]
+fn a_gateway_that_restarts_does_not_bring_back_a_verdict_that_it_had_only_adopted() {
+    let mut page = with_adopted_verdict();
+    page.gateways[1].is_running = false;
+    page.cluster.defects.clear();
+    page.pass(50);
+
+    page.gateways.iter_mut().for_each(|gateway| gateway.restart(&page.cluster, page.now));
+    page.pass(5);
+    assert_eq!(page.gateways[1].status().problems, []);
+}
