@@ -81,6 +81,9 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
+    /// How long after the beginning the first has. Earlier versions do not say.
+    #[serde(default, rename = "bookedAfterMs", skip_serializing_if = "Option::is_none")]
+    pub booked_after_ms: Option<u64>,
     /// Of a node that was down or unreachable: another gateway has reached it all that time.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub refuted: bool,
@@ -107,6 +110,7 @@ impl Entry {
             cause: incident.cause.clone(),
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
+            booked_after_ms: incident.booked_after_ms,
             refuted: incident.is_refuted,
             probed: incident.is_probed,
             clock: incident.clock,
@@ -125,6 +129,7 @@ impl Entry {
             is_probed: self.probed,
             failed_attempts: self.failed,
             impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
+            booked_after_ms: self.booked_after_ms,
             ..Incident::new(self.kind, subject, self.began)
         }
     }

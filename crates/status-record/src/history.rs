@@ -343,6 +343,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         failed_attempts: counted().fold(0, |sum, one| one.failed_attempts.saturating_add(sum)),
         has_uncounted_attempts: accounts.iter().any(|one| !is_counted(one) && one.failed_attempts > 0),
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
+        booked_after_ms: None,
         ..(*best).clone()
     })
 }

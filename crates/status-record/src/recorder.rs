@@ -373,8 +373,9 @@ impl Open {
 
         self.booked = self.booked.or(moment.booked_ms().filter(|at| *at >= known.began + UNDER_WAY_MS));
         let end_shows_within_ms = if known.kind == Kind::Stopped { STOP_CLEARS_WITHIN_MS } else { END_SHOWS_WITHIN_MS };
-        if self.booked.is_some_and(|at| at + end_shows_within_ms <= moment.now_ms) {
+        if let Some(at) = self.booked.filter(|at| at + end_shows_within_ms <= moment.now_ms) {
             known.impact = Impact::Continued;
+            known.booked_after_ms = Some(at.saturating_sub(known.began));
         }
     }
 

@@ -138,6 +138,11 @@ impl Witness {
 
     /// Returns whether one of its incidents shows a booking during such a stop.
     pub fn has_noted_booking_during(&self, stop: &Incident) -> bool {
+        // Its own stop says that better than an incident that has outlasted it.
+        if self.incidents_of(&stop.topic()).contains(stop) {
+            return false;
+        }
+
         let Range { start, end } = stop.span();
         let inner = narrowed(stop.span());
         // Only a problem that has lasted no longer than the stop shows that its bookings fell into it. The outage of a gateway
@@ -146,7 +151,8 @@ impl Witness {
             let Range { start: began, end: ended } = one.span();
             let is_no_longer =
                 began.saturating_add(FOLLOWS_WITHIN_MS) >= start && ended <= end.saturating_add(FOLLOWS_WITHIN_MS);
-            began < inner.end && ended > inner.start && (is_no_longer || one.kind == Kind::Gateway)
+            let first_booking = began.saturating_add(one.booked_after_ms.unwrap_or(0));
+            first_booking < inner.end && ended > inner.start && (is_no_longer || one.kind == Kind::Gateway)
         };
 
         self.incidents.values().flatten().any(|one| one.impact == Impact::Continued && is_of_that_time(one))

@@ -251,7 +251,8 @@ fn a_stop_notes_a_booking_through_another_gateway_only_if_it_has_outlasted_that_
         gateway.booked = Some(22);
         gateway.at(until, &[STOPPED], 0);
 
-        assert_eq!(gateway.at(40, &[], 0)[0].impact == Impact::Continued, has_booked);
+        let stop = gateway.at(40, &[], 0).remove(0);
+        assert_eq!((stop.impact == Impact::Continued, stop.booked_after_ms), (has_booked, has_booked.then_some(2_000)));
     }
 }
 

@@ -57,6 +57,23 @@ fn a_long_stop_with_many_failed_attempts_is_refuted_only_by_a_booking() {
     assert!(!is_listed((Stopped, 100, 111), 20, false, 990));
 }
 
+/// Regression test: a stop of 55 s left the list, and bookings were "100%" available.
+#[test]
+fn a_stop_is_not_refuted_by_the_bookings_that_follow_it_while_the_gateways_are_still_parted() {
+    let is_listed = |booked_after_at_other: Option<u64>| {
+        let mut blind = page(&[(Stopped, 100, 155), (Gateway, 100, 172), (Watched, 1, NOW)], 0);
+        blind.ended[0].failed = 161;
+        blind.ended[1].booked = true;
+        let mut other = page(&[(Gateway, 100, 172), (Watched, 1, NOW)], 0);
+        other.ended[0].booked = booked_after_at_other.is_some();
+        other.ended[0].booked_after_ms = booked_after_at_other;
+
+        facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 155))
+    };
+
+    assert_eq!([None, Some(54_000), Some(30_000)].map(is_listed), [true, true, false]);
+}
+
 /// Regression test: "Checking the nodes" stood above "Bookings stopped, ongoing", and there was no alert.
 #[test]
 fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_of_the_travellers() {
