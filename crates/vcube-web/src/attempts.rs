@@ -177,10 +177,14 @@ fn digest(parts: [&[u8]; 4]) -> u64 {
     hash.finish().as_ref()[..6].iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
-/// Returns for how long a page is seen to wait. It starts its timer before its request arrives here, and people do not sit out
-/// a long timeout.
+/// Returns the time within which a node has to answer. People do not sit out a long timeout.
+pub fn time_limit(page_timeout: Duration) -> Duration {
+    page_timeout.min(ANSWERS_WITHIN)
+}
+
+/// Returns for how long a page is seen to wait for that. It starts its timer before its request arrives here.
 pub fn patience(page_timeout: Duration) -> Duration {
-    page_timeout.min(ANSWERS_WITHIN) * 4 / 5
+    time_limit(page_timeout) * 4 / 5
 }
 
 #[cfg(test)]

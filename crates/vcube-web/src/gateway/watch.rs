@@ -1,8 +1,10 @@
 //! Finds out what becomes of a booking or a read, also if its client leaves.
 //!
 //! A page leaves a silent node within a second, and tries another. That says nothing about the node, which may be slow or may
-//! hang. So the gateway waits for one such request per node in the page's place.
+//! hang. So the gateway waits for one such request per node in the page's place. It also waits for each that is left at the last
+//! moment, which would otherwise count as unanswered although a page may have been served.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,7 +13,7 @@ use futures_util::future::BoxFuture;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout_at};
 
-use crate::attempts::{Attempt, Reading, patience};
+use crate::attempts::{Attempt, Reading, patience, time_limit};
 use crate::failure::Failure;
 use crate::node::Node;
 use crate::upstream::UpstreamBody;
@@ -33,8 +35,9 @@ impl Watch {
 
     /// Waits for the `answer` of a node. If this is dropped early, the waiting may go on in the background.
     pub async fn follow(&mut self, node: &Node, answer: BoxFuture<'static, Answer>, page_timeout: Duration) -> Answer {
-        let due = Instant::now() + patience(page_timeout);
-        let mut waiting = Waiting { watch: self, is_following: &node.following, due, answer: None };
+        let now = Instant::now();
+        let last_moment = now + patience(page_timeout)..now + time_limit(page_timeout);
+        let mut waiting = Waiting { watch: self, is_following: &node.following, last_moment, answer: None };
         let result = waiting.answer.insert(answer).await;
         waiting.answer = None;
         result
@@ -53,19 +56,21 @@ impl Watch {
 struct Waiting<'a> {
     watch: &'a mut Watch,
     is_following: &'a Arc<tokio::sync::Mutex<()>>,
-    /// From then on, the call counts as unanswered.
-    due: Instant,
+    /// At its end, the call counts as unanswered.
+    last_moment: Range<Instant>,
     /// `None` once it has arrived.
     answer: Option<BoxFuture<'static, Answer>>,
 }
 
 impl Drop for Waiting<'_> {
     fn drop(&mut self) {
-        let due = self.due;
+        let due = self.last_moment.end;
         let Some(answer) = self.answer.take().filter(|_| Instant::now() < due) else { return };
-        let (Ok(turn), Ok(runtime)) = (self.is_following.clone().try_lock_owned(), Handle::try_current()) else {
+        let Ok(runtime) = Handle::try_current() else { return };
+        let turn = self.is_following.clone().try_lock_owned().ok();
+        if turn.is_none() && Instant::now() < self.last_moment.start {
             return;
-        };
+        }
 
         let watch = std::mem::take(self.watch);
         runtime.spawn(async move {
@@ -84,13 +89,32 @@ mod tests {
     use axum::Router;
     use axum::body::Bytes;
     use axum::http::Request;
+    use futures_util::FutureExt as _;
     use monitor::{Outcome, Read};
-    use tokio::sync::Notify;
+    use tokio::sync::{Notify, oneshot};
 
     use super::*;
     use crate::gateway::Target;
     use crate::locked;
     use crate::testing::{VISITOR, configuration, gateway, serve};
+
+    /// Regression test: the seats took 4.4 s at every node, and those that pages asked second and third "failed requests".
+    #[tokio::test]
+    async fn a_call_that_is_left_at_the_last_moment_is_waited_for_even_while_another_one_is() {
+        let is_following = Arc::new(tokio::sync::Mutex::new(()));
+        let _other = is_following.lock().await;
+        let hour = Duration::from_secs(3_600);
+
+        for (begins_in, is_waited_for) in [(Duration::ZERO, true), (hour, false)] {
+            let (node, answer) = oneshot::channel();
+            let last_moment = Instant::now() + begins_in..Instant::now() + 2 * hour;
+            let answer = Some(answer.map(Result::unwrap).boxed());
+            drop(Waiting { watch: &mut Watch::default(), is_following: &is_following, last_moment, answer });
+
+            assert_eq!(!node.is_closed(), is_waited_for);
+            let _ = node.send(Err(Failure::NoSuchCall));
+        }
+    }
 
     /// Regression test: nodes at which the seats hung stayed healthy, because pages left them so soon.
     #[tokio::test]
