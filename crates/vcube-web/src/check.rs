@@ -70,7 +70,9 @@ impl Fault {
     }
 
     pub fn of_status(path: &str, status: StatusCode) -> Self {
-        Self::new(FailureReason::Status(status.as_u16()), format!("{path} answers {status}"))
+        // Content networks have statuses without a name.
+        let words = format!("{path} answers {} {}", status.as_u16(), status.canonical_reason().unwrap_or_default());
+        Self::new(FailureReason::Status(status.as_u16()), words.trim_end().to_owned())
     }
 }
 
@@ -80,6 +82,12 @@ mod tests {
 
     use super::*;
     use crate::testing::{nodes, serve};
+
+    #[test]
+    fn a_status_is_told_with_its_name_if_it_has_one() {
+        let told = |status| Fault::of_status("/a", StatusCode::from_u16(status).unwrap()).detail;
+        assert_eq!([502, 521].map(told), ["/a answers 502 Bad Gateway", "/a answers 521"]);
+    }
 
     #[tokio::test]
     async fn an_endless_body_fails_a_check_unless_its_status_does_so_already() {
