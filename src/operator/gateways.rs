@@ -342,7 +342,7 @@ mod tests {
     fn the_records_of_gateways_with_other_nodes_do_not_count_and_a_silent_one_has_no_storage() {
         let record = |origin: &str, booked_ms| {
             let mut replica = Replica::default();
-            let page = Page { storage: Storage::Disk, last_booking: Some(booked_ms), ..Page::default() };
+            let page = Page { storage: Storage::Disk, last_booking_anywhere: Some(booked_ms), ..Page::default() };
             replica.take_latest(page, 9_000, 9_000..=9_000);
             Record {
                 origin: origin.into(),

@@ -129,7 +129,8 @@ impl Record {
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
 
-        self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
+        // The steady clock shows zero for all that is older than itself.
+        self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at.filter(|at| *at > Timestamp::ZERO));
         if review.attempts.succeeded > 0 {
             self.booked_at = Some(review.now);
             self.note_last_booking();
@@ -240,6 +241,13 @@ mod tests {
 
         record.follow(&review(&status, 16));
         assert_eq!(record.last_booking_anywhere(), Some(BEGAN_MS + 13_000));
+    }
+
+    #[test]
+    fn a_booking_at_another_gateway_that_is_too_old_to_be_dated_is_not_published() {
+        let mut record = record();
+        record.follow(&Review { booked_at: Some(Timestamp::ZERO), ..review(&steady(2), 1) });
+        assert_eq!(record.last_booking_anywhere(), None);
     }
 
     #[test]

@@ -105,6 +105,15 @@ mod tests {
     }
 
     #[test]
+    fn a_page_has_the_last_booking_that_the_gateway_has_heard_of() {
+        let observer = with_entries(0);
+        locked(&observer).record.as_mut().unwrap().booked_anywhere_at = Some(clock::now());
+
+        let page: serde_json::Value = serde_json::from_str(&body(&observer, "").unwrap()).unwrap();
+        assert!(page["lastBooking"].is_null() && page["lastBookingAnywhere"].is_u64(), "{page}");
+    }
+
+    #[test]
     fn the_minutes_of_one_day_tell_refusals_and_failures_but_only_whether_any_booking_has_succeeded() {
         let mut content = Content::default();
         let attempts = |succeeded| Attempts { succeeded, refused: 2, failed: 3 };
