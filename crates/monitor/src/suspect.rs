@@ -50,6 +50,8 @@ pub struct Suspect {
     tried_at: Timestamp,
     is_blamed: bool,
     witness: Witness,
+    /// An earlier run has seen it fail. The other gateways may merely repeat that.
+    is_inherited: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
 }
@@ -57,7 +59,7 @@ pub struct Suspect {
 impl Suspect {
     /// Returns one that an earlier run has blamed when it ended `at` this time.
     pub fn inherited(at: Timestamp) -> Self {
-        Self { is_blamed: true, witness: Witness::EarlierRun, failed_at: at, ..Self::default() }
+        Self { is_blamed: true, witness: Witness::EarlierRun, is_inherited: true, failed_at: at, ..Self::default() }
     }
 
     /// Blames it on the word of another gateway, where it has last failed `at` this time.
@@ -85,7 +87,7 @@ impl Suspect {
 
     /// Returns whether it has only the word of another gateway, which is the one to see the node recover.
     pub fn is_hearsay(&self) -> bool {
-        self.witness == Witness::Other
+        self.witness == Witness::Other && !self.is_inherited
     }
 
     pub fn is_blamed(&self) -> bool {

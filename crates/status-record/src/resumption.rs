@@ -16,7 +16,7 @@ pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) ->
     for entry in open {
         match (entry.kind, &entry.nodes[..]) {
             (Kind::FailingBookings, _) => ledger.resume_failures(ended),
-            // The checks find it again, or the gateway whose word it was tells it again.
+            // The checks find it again, or it was the word of another gateway, which continues it by itself.
             (Kind::FailingCalls, _) if entry.probed => {}
             (Kind::FailingCalls, &[node]) if entry.is_of_bookings_alone() => ledger.resume_blame(node, ended),
             (Kind::FailingCalls, &[node]) => ledger.resume_failed_reads(node, ended),

@@ -337,6 +337,16 @@ fn the_blame_of_an_earlier_run_is_not_passed_on_and_yields_to_any_verdict() {
 }
 
 #[test]
+fn the_blame_of_an_earlier_run_stays_its_own_when_another_gateway_repeats_it() {
+    let (mut witness, mut other) = (Ledger::default(), Ledger::default());
+    witness.resume_blame(0, second(10));
+    for (ledger, is_own) in [(&mut witness, true), (&mut other, false)] {
+        ledger.hear(&judging(Standing::Blamed, 0), &Status::default());
+        assert_eq!(ledger.review(second(15)).blamed_here.contains(&0), is_own);
+    }
+}
+
+#[test]
 fn a_gateway_that_has_seen_a_node_fail_believes_another_that_it_serves_but_not_that_it_was_restarted() {
     let page = after(0, &[]);
     for (standing, at, blamed) in [(Standing::Cleared, 19, 1), (Standing::Cleared, 21, 0), (Standing::Restarted, 21, 1)]
