@@ -128,15 +128,20 @@ async fn elect(State(app): State<App>, _: Admin) -> Result<(StatusCode, Json<Ele
 /// A [`ClusterView`] with a field that was added after that type was released.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct View {
+pub(super) struct View {
     #[serde(flatten)]
     view: ClusterView,
     keeping_up: Vec<u64>,
 }
 
+impl View {
+    pub fn of(node: &Node) -> Self {
+        Self { view: node.cluster_view(), keeping_up: node.peers.ids().filter(|peer| node.keeps_up(*peer)).collect() }
+    }
+}
+
 async fn view(State(app): State<App>) -> Json<View> {
-    let keeping_up = app.peers.ids().filter(|node| app.keeps_up(*node)).collect();
-    Json(View { view: app.cluster_view(), keeping_up })
+    Json(View::of(&app))
 }
 
 impl Node {
