@@ -128,11 +128,11 @@ texts! {
         margin: CheckText =
             CheckText {
                 name: "Tolérance aux pannes",
-                advice: "La prochaine panne arrêterait les réservations, si elles ne sont pas déjà arrêtées. Rétablissez les nœuds absents avant toute intervention.",
+                advice: "La prochaine panne peut arrêter les réservations, si elles ne sont pas déjà arrêtées. Rétablissez les nœuds et les liaisons en défaut avant toute intervention.",
             },
             CheckText {
                 name: "Failure tolerance",
-                advice: "The next failure would stop reservations, unless they have stopped already. Restore the missing nodes before any maintenance.",
+                advice: "The next failure may stop reservations, unless they have stopped already. Restore the missing nodes and links before any maintenance.",
             };
         clock: CheckText =
             CheckText {

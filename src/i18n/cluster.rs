@@ -199,8 +199,8 @@ texts! {
             "Affected by a link failure: it might lose the election.";
         refused_apart = "Isolé de la majorité.", "Isolated from the majority.";
         refused_at_risk =
-            "Le cluster ne supporte plus aucune panne\u{a0}: une élection mettrait le quorum en danger.",
-            "The cluster cannot tolerate another failure: an election would put the quorum at risk.";
+            "Le cluster n’a aucun nœud de réserve sur lequel compter\u{a0}: une élection mettrait le quorum en danger.",
+            "The cluster has no spare node to count on: an election would put the quorum at risk.";
         /// Value: the number of missing log entries.
         refused_behind: Template<1> = t("Son journal a {0} entrées de retard."), t("Its log is {0} entries behind.");
         refused_waiting = "En attente du rapport de chaque nœud.", "Waiting for every node to report.";

@@ -189,7 +189,7 @@ pub struct Status {
     /// The number of nodes of the cluster.
     pub size: usize,
     /// How many of them run without being listed.
-    pub(crate) unlisted: usize,
+    pub unlisted: usize,
     /// How many of those keep up with the log.
     pub(crate) sound_unlisted: usize,
     /// The links that fail their tests now, including those of nodes that are cut off.

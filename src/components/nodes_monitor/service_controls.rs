@@ -20,6 +20,7 @@ use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
 use crate::operator::Operator;
+use crate::operator::words::summary::doubt_about_unlisted;
 use crate::operator::words::with_article;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
@@ -121,10 +122,9 @@ impl ServiceControls {
         let (text, mut others) = (maintenance(), self.operator.status().missing());
         others.retain(|other| *other != index);
         let rule = text.refused.fill([&node_name(index)]);
-        if others.is_empty() {
-            return rule;
-        }
-        format!("{} {rule}", text.missing.sentence([&with_article(&others)]))
+        let missing = (!others.is_empty()).then(|| text.missing.sentence([&with_article(&others)]));
+        let reasons = missing.into_iter().chain(doubt_about_unlisted(&self.operator.status()));
+        reasons.chain([rule]).collect::<Vec<_>>().join(" ")
     }
 
     pub fn is_pending(self, index: usize) -> bool {

@@ -143,9 +143,10 @@ pub fn margin(status: &Status) -> Option<String> {
     let are_all_down = are_all_gone
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     let may_fail = status.may_fail()?;
-    let in_doubt = status.unlisted_in_doubt();
+    let doubt = doubt_about_unlisted(status);
     let sentence = match (may_fail, missing.is_empty()) {
-        (0, _) if status.stops_recur || in_doubt > 0 => evidence().next_may_stop.to_owned(),
+        (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
+        (0, _) if doubt.is_some() => with_needed(evidence().next_may_stop, status),
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
         (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
@@ -154,10 +155,13 @@ pub fn margin(status: &Status) -> Option<String> {
         (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
     };
 
-    if in_doubt == 0 {
-        return Some(sentence);
-    }
-    Some(format!("{sentence} {}", problems().unlisted_in_doubt.of(in_doubt).number(in_doubt as u64)))
+    Some([sentence].into_iter().chain(doubt).collect::<Vec<_>>().join(" "))
+}
+
+/// Returns why members that run outside the list are no spares, if there are any such.
+pub fn doubt_about_unlisted(status: &Status) -> Option<String> {
+    let count = status.unlisted_in_doubt();
+    (count > 0).then(|| problems().unlisted_in_doubt.of(count).number(count as u64))
 }
 
 fn with_needed(sentence: &str, status: &Status) -> String {
@@ -355,6 +359,16 @@ mod tests {
         assert_eq!(
             told(&untold)[..3],
             ["All nodes answer", "3 of 3 nodes answer.", "They do not report whether bookings are possible."]
+        );
+    }
+
+    #[test]
+    fn a_member_outside_the_list_for_which_no_leader_vouches_is_no_spare() {
+        let status = changed(well(2), |status| (status.size, status.unlisted) = (3, 1));
+        assert_eq!(
+            told(&status)[2],
+            "A single failure may now stop bookings. Do not stop nodes 0 and 1. \
+             1 member outside the list is not counted, because nothing confirms that it keeps up with the leader."
         );
     }
 

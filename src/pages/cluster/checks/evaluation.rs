@@ -375,7 +375,8 @@ impl Facts {
     }
 
     fn margin(&self) -> Option<(Grade, Measured)> {
-        let spare = self.status.may_fail()?;
+        // A member outside the list may be a spare, although nobody says so.
+        let spare = self.status.may_fail().filter(|spare| *spare > 0 || self.status.unlisted_in_doubt() == 0)?;
         Some((if spare == 0 { Grade::Fail } else { Grade::Pass }, Measured::Margin(spare)))
     }
 
