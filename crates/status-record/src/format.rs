@@ -81,7 +81,7 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// How long after the beginning the first has. Earlier versions do not say.
+    /// How long after the beginning one is first known to have. Earlier versions do not say.
     #[serde(default, rename = "bookedAfterMs", skip_serializing_if = "Option::is_none")]
     pub booked_after_ms: Option<u64>,
     /// Of a node that was down or unreachable: another gateway has reached it all that time.

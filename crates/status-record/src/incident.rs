@@ -150,7 +150,7 @@ pub struct Incident {
     /// Others have failed at a gateway that was blind for longer, and it is not known how many of them in this time.
     pub has_uncounted_attempts: bool,
     pub impact: Impact,
-    /// If bookings have continued: how long after its beginning the first has succeeded, where a gateway says so.
+    /// If bookings have continued: how long after its beginning a gateway first knew one to have succeeded.
     pub booked_after_ms: Option<u64>,
     /// What became of this browser's requests meanwhile.
     pub requests: Requests,

@@ -92,28 +92,30 @@ mod tests {
     use futures_util::FutureExt as _;
     use monitor::{Outcome, Read};
     use tokio::sync::{Notify, oneshot};
+    use tokio::time::timeout;
 
     use super::*;
     use crate::gateway::Target;
     use crate::locked;
-    use crate::testing::{VISITOR, configuration, gateway, serve};
+    use crate::testing::{VISITOR, configuration, gateway, nodes, serve};
 
     /// Regression test: the seats took 4.4 s at every node, and those that pages asked second and third "failed requests".
     #[tokio::test]
-    async fn a_call_that_is_left_at_the_last_moment_is_waited_for_even_while_another_one_is() {
-        let is_following = Arc::new(tokio::sync::Mutex::new(()));
-        let _other = is_following.lock().await;
-        let hour = Duration::from_secs(3_600);
+    async fn a_call_that_is_left_at_the_last_moment_is_waited_for_as_long_as_a_page_would_even_while_another_is() {
+        let node = nodes("http://a").remove(0);
+        let _other = node.following.lock().await;
+        let leave = async |after_ms, page_timeout| {
+            let (sender, answer) = oneshot::channel();
+            let mut watch = Watch::default();
+            let call = watch.follow(&node, answer.map(Result::unwrap).boxed(), page_timeout);
+            assert!(timeout(Duration::from_millis(after_ms), call).await.is_err());
+            sender
+        };
+        assert!(leave(0, Duration::from_secs(5)).await.is_closed());
 
-        for (begins_in, is_waited_for) in [(Duration::ZERO, true), (hour, false)] {
-            let (node, answer) = oneshot::channel();
-            let last_moment = Instant::now() + begins_in..Instant::now() + 2 * hour;
-            let answer = Some(answer.map(Result::unwrap).boxed());
-            drop(Waiting { watch: &mut Watch::default(), is_following: &is_following, last_moment, answer });
-
-            assert_eq!(!node.is_closed(), is_waited_for);
-            let _ = node.send(Err(Failure::NoSuchCall));
-        }
+        let (began, page_timeout) = (Instant::now(), Duration::from_millis(500));
+        leave(410, page_timeout).await.closed().await;
+        assert!(began.elapsed() >= page_timeout);
     }
 
     /// Regression test: nodes at which the seats hung stayed healthy, because pages left them so soon.
