@@ -5,8 +5,6 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use monitor::FAILING_ATTEMPTS;
-
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
@@ -268,13 +266,8 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
 
 /// Returns whether a stop has kept travellers from booking, and none is known to have booked elsewhere.
 fn has_kept_from_booking(account: &Incident, witnesses: &[Witness]) -> bool {
-    if account.failed_attempts < FAILING_ATTEMPTS || account.impact == Impact::Continued {
-        return false;
-    }
-
-    // A shorter one leaves no incident in which another gateway would note its bookings.
     let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
-    if account.lasted_ms(heard_at) < FINDS_ALL_WITHIN_MS {
+    if !account.has_turned_travellers_away(heard_at) {
         return false;
     }
 

@@ -3,8 +3,10 @@
 use std::ops::Range;
 
 use failover::FailureReason;
-use monitor::{Failing, Fault, Key, RECONNECTS_WITHIN};
+use monitor::{FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN};
 use serde::{Deserialize, Serialize};
+
+use crate::witness::FINDS_ALL_WITHIN_MS;
 
 use crate::{Agreement, OPEN};
 
@@ -266,6 +268,13 @@ impl Incident {
     pub fn lost_attempts(&self) -> Option<u32> {
         let are_counted = self.source == Source::Gateways && !self.has_uncounted_attempts;
         (are_counted && self.kind.is_of_bookings()).then_some(self.failed_attempts)
+    }
+
+    /// Returns whether many attempts have failed in a stop, and its gateway has heard of no booking. A stop of a few seconds does
+    /// not count, because no gateway would have noted one yet.
+    pub(crate) fn has_turned_travellers_away(&self, now_ms: u64) -> bool {
+        let is_long = self.lasted_ms(now_ms) >= FINDS_ALL_WITHIN_MS;
+        is_long && self.failed_attempts >= FAILING_ATTEMPTS && self.impact != Impact::Continued
     }
 
     /// Returns which requests its node has failed, as a page has to understand the record of a gateway; `None` for other kinds.

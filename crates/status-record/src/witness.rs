@@ -72,7 +72,7 @@ impl Witness {
 
         let mut all = replica.incidents(machines);
         align(&mut all, shift_ms);
-        refute_stops(&mut all);
+        refute_stops(&mut all, now);
         if replica.is_lost() {
             cut_to(&mut all, horizon.unwrap_or(0)..now);
         }
@@ -136,26 +136,28 @@ impl Witness {
         self.booked_at.is_some_and(|at| narrowed(stop.span()).contains(&at))
     }
 
-    /// Returns whether one of its incidents shows a booking during such a stop.
+    /// Returns whether its incidents show a booking during such a stop.
     pub fn has_noted_booking_during(&self, stop: &Incident) -> bool {
-        // Its own stop says that better than an incident that has outlasted it.
-        if self.incidents_of(&stop.topic()).contains(stop) {
-            return false;
-        }
-
-        let Range { start, end } = stop.span();
-        let inner = narrowed(stop.span());
-        // Only a problem that has lasted no longer than the stop shows that its bookings fell into it. The outage of a gateway
-        // may be longer: bookings in it show that travellers go around that gateway.
-        let is_of_that_time = |one: &Incident| {
-            let Range { start: began, end: ended } = one.span();
-            let is_no_longer =
-                began.saturating_add(FOLLOWS_WITHIN_MS) >= start && ended <= end.saturating_add(FOLLOWS_WITHIN_MS);
-            let first_booking = began.saturating_add(one.booked_after_ms.unwrap_or(0));
-            first_booking < inner.end && ended > inner.start && (is_no_longer || one.kind == Kind::Gateway)
+        let (inner, around) = (narrowed(stop.span()), widened(stop.span()));
+        let may_have_booked = |one: &Incident| {
+            let first_booking = one.began.saturating_add(one.booked_after_ms.unwrap_or(0));
+            one.impact == Impact::Continued && first_booking < inner.end && one.span().end > inner.start
         };
 
-        self.incidents.values().flatten().any(|one| one.impact == Impact::Continued && is_of_that_time(one))
+        // Only a problem that has lasted no longer than the stop shows that its bookings fell into it. The outage of a gateway
+        // may be longer: bookings in it show that travellers go around that gateway.
+        let shows_one = |one: &Incident| {
+            let is_no_longer = around.start <= one.began && one.span().end <= around.end;
+            may_have_booked(one) && (is_no_longer || one.kind == Kind::Gateway)
+        };
+        // All of them go by the same bookings, so one that has seen none throughout the stop knows better than a longer one.
+        let shows_none = |one: &Incident| {
+            let watched = widened(one.span());
+            !may_have_booked(one) && watched.start <= stop.began && stop.span().end <= watched.end
+        };
+
+        let all = || self.incidents.values().flatten();
+        all().any(shows_one) && !all().any(shows_none)
     }
 
     /// Returns whether the node of an incident has failed travellers' calls here in its time.
@@ -259,12 +261,13 @@ fn narrowed(span: Range<u64>) -> Range<u64> {
 }
 
 /// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One
-/// with bookings of its own need only fall into that time.
-fn refute_stops(incidents: &mut [Incident]) {
+/// with bookings of its own need only fall into that time, and one that has turned travellers away shows that they did not.
+fn refute_stops(incidents: &mut [Incident], now_ms: u64) {
     let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
     let losses: Vec<_> = losses.map(Incident::span).collect();
 
-    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
+    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped && !one.has_turned_travellers_away(now_ms))
+    {
         let Range { start, end } = stop.span();
         let has_caused_it = |loss: &Range<u64>| {
             let around = widened(loss.clone());

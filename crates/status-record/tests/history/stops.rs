@@ -74,6 +74,27 @@ fn a_stop_is_not_refuted_by_the_bookings_that_follow_it_while_the_gateways_are_s
     assert_eq!([None, Some(54_000), Some(30_000)].map(is_listed), [true, true, false]);
 }
 
+/// Regression test: a spare gateway was off, and the bookings before and after a stop hid it.
+#[test]
+fn a_stop_is_not_refuted_by_the_bookings_during_the_longer_outage_of_a_third_gateway() {
+    let mut blind = page(&[(Stopped, 100, 150), (Watched, 1, NOW)], 0);
+    blind.ended[0].failed = 100;
+    let mut other = page(&[(Gateway, 104, 150), (Gateway, 50, 300), (Watched, 1, NOW)], 0);
+    other.ended[1] = Entry { gateway: Some("https://spare".into()), booked: true, ..other.ended[1].clone() };
+
+    assert!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 150)));
+}
+
+/// Regression test: one booking in the first seconds hid that none succeeded for a minute after it.
+#[test]
+fn a_stop_that_has_turned_travellers_away_is_not_refuted_by_the_loss_of_the_nodes_that_began_just_before() {
+    let mut blind = page(&[(Down, 100, 155), (Stopped, 104, 155), (Watched, 1, NOW)], 0);
+    blind.ended[0] = Entry { refuted: true, booked: true, ..blind.ended[0].clone() };
+    blind.ended[1].failed = 600;
+
+    assert_eq!(facts(&[&of_page(blind), &gateway(&[(Watched, 1, NOW)])]), [(Stopped, 104, 155)]);
+}
+
 /// Regression test: "Checking the nodes" stood above "Bookings stopped, ongoing", and there was no alert.
 #[test]
 fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_of_the_travellers() {
