@@ -149,6 +149,7 @@ impl Recorder {
                         continue;
                     }
                     open.continue_with(new, moment);
+                    ended.extend(self.split_at_first_booking(&mut open.incident));
                 }
                 None => {
                     if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {
@@ -204,6 +205,26 @@ impl Recorder {
 
         let at = moment.booked_ms()? + UNDER_WAY_MS;
         (at + FINDS_ALL_WITHIN_MS <= moment.now_ms && self.failures_since(at) >= FAILING_ATTEMPTS).then_some(at)
+    }
+
+    /// Likewise, the first of those bookings must not hide all that precedes it. This lets a stop begin with that booking, and
+    /// returns the entry for the time before, if that has turned travellers away.
+    fn split_at_first_booking(&self, known: &mut Incident) -> Option<Incident> {
+        let at = known.began + known.booked_after_ms.filter(|_| known.kind == Kind::Stopped)?;
+        let failed_since = self.failures_since(at);
+        let before = Incident {
+            ended: Some(at),
+            failed_attempts: known.failed_attempts.saturating_sub(failed_since),
+            impact: Impact::Unsaid,
+            booked_after_ms: None,
+            ..known.clone()
+        };
+        if !before.has_turned_travellers_away(at) {
+            return None;
+        }
+
+        *known = Incident { began: at, failed_attempts: failed_since, booked_after_ms: Some(0), ..known.clone() };
+        Some(before)
     }
 
     fn failures_since(&self, since_ms: u64) -> u32 {

@@ -256,6 +256,21 @@ fn a_stop_notes_a_booking_through_another_gateway_only_if_it_has_outlasted_that_
     }
 }
 
+/// Regression test: the stop left the list when the travellers were sent to another gateway.
+#[test]
+fn the_time_before_the_first_booking_through_another_gateway_is_a_stop_of_its_own_if_many_attempts_failed() {
+    for (failed, expected) in [(20, vec![(20_000, Some(60_000), 20)]), (19, vec![])] {
+        let mut gateway = Gateway::new();
+        gateway.at(21, &[STOPPED], 0);
+        gateway.at(40, &[STOPPED], failed);
+        gateway.booked = Some(60);
+
+        let changed = [gateway.at(66, &[STOPPED], 3), gateway.at(67, &[STOPPED], 0)].concat();
+        let without_booking = changed.iter().filter(|one| one.impact != Impact::Continued);
+        assert_eq!(Vec::from_iter(without_booking.map(|one| (one.began, one.ended, one.failed_attempts))), expected);
+    }
+}
+
 /// Regression test: one booking from the office hid that no traveller could book, for as long as that lasted.
 #[test]
 fn a_stop_begins_anew_when_attempts_go_on_failing_and_nobody_books_elsewhere_any_more() {
