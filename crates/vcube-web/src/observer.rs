@@ -159,7 +159,8 @@ impl Observer {
                 self.run.resume(record, nodes, now);
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
-            if let Some(at) = before.ledger.succeeded_here_at() {
+            // Another gateway may resume failures that this one has seen end.
+            if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
                 self.run.ledger.note_own_success(at);
             }
         }

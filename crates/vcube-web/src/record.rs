@@ -96,6 +96,12 @@ impl Record {
         now.saturating_sub(Duration::from_millis(paused_ms))
     }
 
+    /// Returns when a booking last succeeded through this gateway, also in an earlier process, if the steady clock has a time for that.
+    pub fn last_booking(&self, now: Timestamp) -> Option<Timestamp> {
+        let age_ms = self.clock.ms(now).checked_sub(locked(&self.content).last_booking()?)?;
+        now.as_millis().checked_sub(age_ms).map(Timestamp::from_millis)
+    }
+
     /// Returns what was open when the last run ended, if that was a moment ago. Its nodes are positions among these `addresses`.
     pub fn just_open(&self, addresses: &[String], now: Timestamp) -> Vec<Entry> {
         locked(&self.content).just_open(addresses, self.clock.ms(now))
@@ -248,6 +254,17 @@ mod tests {
         let mut record = record();
         record.follow(&Review { booked_at: Some(Timestamp::ZERO), ..review(&steady(2), 1) });
         assert_eq!(record.last_booking_anywhere(), None);
+    }
+
+    /// Regression test: another gateway resumed "Bookings are failing", because this one had forgotten the bookings since.
+    #[test]
+    fn the_last_booking_of_an_earlier_process_is_known_unless_it_lies_in_the_future_or_before_the_steady_clock() {
+        let record = record();
+        let known = |booked_ms| {
+            locked(&record.content).note_booking(booked_ms);
+            record.last_booking(second(10))
+        };
+        assert_eq!([BEGAN_MS + 4_000, BEGAN_MS + 11_000, 1_000].map(known), [Some(second(4)), None, None]);
     }
 
     #[test]

@@ -122,6 +122,10 @@ impl Content {
         self.forget_before(self.oldest_kept(now_ms));
     }
 
+    pub fn last_booking(&self) -> Option<u64> {
+        self.head.last_booking
+    }
+
     pub fn note_booking(&mut self, at_ms: u64) {
         self.head.last_booking = Some(at_ms - at_ms % 1_000);
     }
