@@ -140,7 +140,9 @@ impl Ledger {
         match outcome {
             Outcome::Succeeded => self.reads.serve(node, read),
             // An older backend may answer a route that it lacks with 500.
-            Outcome::Failed | Outcome::Unanswered if status.reports_quorum => self.reads.fail(node, read, outcome, now),
+            Outcome::Failed | Outcome::Unanswered if reports_quorum(node, status) => {
+                self.reads.fail(node, read, outcome, now)
+            }
             _ => {}
         }
     }
@@ -367,8 +369,13 @@ fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
         Outcome::Succeeded | Outcome::Blocked | Outcome::Abandoned => false,
         Outcome::Unavailable => status.leading() == Some(node),
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
-        Outcome::Failed | Outcome::Unanswered => status.reports_quorum,
+        Outcome::Failed | Outcome::Unanswered => reports_quorum(node, status),
     }
+}
+
+/// During an upgrade, some nodes do and others do not.
+fn reports_quorum(node: usize, status: &Status) -> bool {
+    status.nodes.get(node).is_some_and(|node| node.reports_quorum)
 }
 
 /// Returns whether the node fails the gateway's own calls, which explains those of travellers. Failed checks do not.

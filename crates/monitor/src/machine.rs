@@ -463,6 +463,7 @@ impl Monitor {
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),
             is_surely_missed: diagnosis.peers.is_surely_missed(node),
             is_followed: diagnosis.peers.is_followed(node),
+            reports_quorum: evidence.claim(node).quorum.is_some(),
             is_member: diagnosis.is_member(node),
             runs: diagnosis.is_running(node) || tracks.is_unreachable(),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),

@@ -95,6 +95,8 @@ pub struct NodeStatus {
     pub(crate) is_surely_missed: bool,
     /// Others still follow it, so a restart would cost them their leader.
     pub(crate) is_followed: bool,
+    /// It says whether it has a majority.
+    pub(crate) reports_quorum: bool,
     pub(crate) is_member: bool,
     /// It answers the observer or its peers.
     pub(crate) runs: bool,

@@ -1,6 +1,6 @@
 //! What a gateway concludes from the attempts to book.
 
-use failover::{FailureReason, Timestamp};
+use failover::{FailureReason, HealthReport, Timestamp};
 use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome, Read, Standing, Status, Verdict};
 
 use crate::cluster::Defect::{Frozen, Killed};
@@ -109,6 +109,21 @@ fn a_node_is_not_blamed_for_a_limiter_an_impatient_client_or_an_error_that_may_o
         }
         assert_eq!(ledger.review(second(20)).failing_nodes.len(), blamed, "{outcome:?}");
     }
+}
+
+/// Regression test: the older follower "failed bookings" as soon as the first node had been upgraded.
+#[test]
+fn an_older_node_is_not_blamed_because_another_one_reports_its_majority() {
+    let mut observer = Observer::start();
+    observer.nodes[1].health = HealthReport::default();
+    observer.pass(20);
+
+    let mut ledger = Ledger::default();
+    for at in 1..20 {
+        let attempts = [(1, Outcome::Failed), (2, Outcome::Failed), (0, Outcome::Succeeded)];
+        ledger.count(&attempts.map(|(node, outcome)| (node, keyed(at, outcome))), observer.status(), second(at));
+    }
+    assert_eq!(Vec::from_iter(ledger.review(second(20)).failing_nodes.into_keys()), [2]);
 }
 
 #[test]
