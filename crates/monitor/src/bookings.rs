@@ -188,10 +188,12 @@ impl Ledger {
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
     fn hear_of_served(&mut self, booking: u64, node: usize) {
+        // If that node had failed it too, the time has made the difference.
+        let is_contrast = !self.unserved.iter().any(|failed| failed.booking == booking && failed.node == node);
         self.unserved.retain(|failed| {
             let is_served = failed.booking == booking;
             // An attempt that was lost to an outage may end long after that.
-            if is_served && failed.node != node && failed.began > self.outage_at {
+            if is_served && is_contrast && failed.began > self.outage_at {
                 self.suspects.entry(failed.node).or_default().contrast(failed);
             }
             !is_served

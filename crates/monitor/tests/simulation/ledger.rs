@@ -87,6 +87,17 @@ fn a_failure_of_all_nodes_leaves_none_blamed_when_the_first_serves_again() {
     }
 }
 
+/// Regression test: a payment service failed for a moment now and then, and two of three nodes "failed bookings".
+#[test]
+fn no_node_is_blamed_for_a_booking_that_all_have_failed_and_one_has_served_at_the_second_try() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in [1, 5, 9, 13] {
+        blamed_after(&mut ledger, &page, (at, at), &[0, 1, 2].map(|node| (node, Outcome::Failed)));
+        assert_eq!(blamed_after(&mut ledger, &page, (at, at + 1), &[(0, Outcome::Succeeded)]), [0; 0]);
+    }
+}
+
 /// Regression test: the followers of an older backend were said to fail bookings.
 #[test]
 fn a_node_is_not_blamed_for_a_limiter_an_impatient_client_or_an_error_that_may_only_say_that_it_is_not_the_leader() {
