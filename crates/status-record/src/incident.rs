@@ -7,7 +7,6 @@ use monitor::{FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN};
 use serde::{Deserialize, Serialize};
 
 use crate::witness::FINDS_ALL_WITHIN_MS;
-
 use crate::{Agreement, OPEN};
 
 /// A browser and a gateway may date the same thing this far apart.

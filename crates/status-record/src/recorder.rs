@@ -149,7 +149,10 @@ impl Recorder {
                         continue;
                     }
                     open.continue_with(new, moment);
-                    ended.extend(self.split_at_first_booking(&mut open.incident));
+                    // Later on, the times of the failures would be forgotten.
+                    if before.booked_after_ms.is_none() {
+                        ended.extend(self.split_at_first_booking(&mut open.incident));
+                    }
                 }
                 None => {
                     if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {

@@ -150,10 +150,12 @@ impl Witness {
             let is_no_longer = around.start <= one.began && one.span().end <= around.end;
             may_have_booked(one) && (is_no_longer || one.kind == Kind::Gateway)
         };
-        // All of them go by the same bookings, so one that has seen none throughout the stop knows better than a longer one.
+        // One that has seen none throughout the stop knows better than a longer one. The problem of a node may have been dated
+        // back, or out of sight, and then has noted no bookings.
         let shows_none = |one: &Incident| {
             let watched = widened(one.span());
-            !may_have_booked(one) && watched.start <= stop.began && stop.span().end <= watched.end
+            let has_watched = watched.start <= stop.began && stop.span().end <= watched.end;
+            matches!(one.kind, Kind::Gateway | Kind::Stopped) && has_watched && !may_have_booked(one)
         };
 
         let all = || self.incidents.values().flatten();
@@ -264,12 +266,16 @@ fn narrowed(span: Range<u64>) -> Range<u64> {
 /// with bookings of its own need only fall into that time, and one that has turned travellers away shows that they did not.
 fn refute_stops(incidents: &mut [Incident], now_ms: u64) {
     let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
-    let losses: Vec<_> = losses.map(Incident::span).collect();
+    let losses: Vec<_> = losses.map(|one| (one.span(), one.booked_after_ms)).collect();
 
-    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped && !one.has_turned_travellers_away(now_ms))
-    {
+    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
-        let has_caused_it = |loss: &Range<u64>| {
+        let has_caused_it = |(loss, booked_after_ms): &(Range<u64>, Option<u64>)| {
+            // The stops of a version that does not date bookings may not have noted any.
+            if booked_after_ms.is_some() && stop.has_turned_travellers_away(now_ms) {
+                return false;
+            }
+
             let around = widened(loss.clone());
             let is_within = around.start <= start && end <= around.end;
             let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;

@@ -271,6 +271,16 @@ fn the_time_before_the_first_booking_through_another_gateway_is_a_stop_of_its_ow
     }
 }
 
+#[test]
+fn attempts_that_fail_after_the_first_booking_never_count_for_the_time_before_it() {
+    let mut gateway = Gateway::new();
+    gateway.at(21, &[STOPPED], 0);
+    for at in 60..400 {
+        gateway.booked = Some(at);
+        assert!(gateway.at(at, &[STOPPED], 1).iter().all(Incident::is_open), "at {at} s");
+    }
+}
+
 /// Regression test: one booking from the office hid that no traveller could book, for as long as that lasted.
 #[test]
 fn a_stop_begins_anew_when_attempts_go_on_failing_and_nobody_books_elsewhere_any_more() {

@@ -85,14 +85,28 @@ fn a_stop_is_not_refuted_by_the_bookings_during_the_longer_outage_of_a_third_gat
     assert!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 150)));
 }
 
+#[test]
+fn a_problem_that_was_dated_back_does_not_show_that_nobody_booked() {
+    let mut blind = page(&[(Stopped, 100, 150), (Watched, 1, NOW)], 0);
+    blind.ended[0].failed = 100;
+    let mut other = page(&[(Gateway, 104, 150), (Unstable, 90, 230), (Watched, 1, NOW)], 0);
+    other.ended[0].booked = true;
+
+    assert!(!facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 150)));
+}
+
 /// Regression test: one booking in the first seconds hid that none succeeded for a minute after it.
 #[test]
 fn a_stop_that_has_turned_travellers_away_is_not_refuted_by_the_loss_of_the_nodes_that_began_just_before() {
-    let mut blind = page(&[(Down, 100, 155), (Stopped, 104, 155), (Watched, 1, NOW)], 0);
-    blind.ended[0] = Entry { refuted: true, booked: true, ..blind.ended[0].clone() };
-    blind.ended[1].failed = 600;
+    let listed = |booked_after_ms| {
+        let mut blind = page(&[(Down, 100, 155), (Stopped, 104, 155), (Watched, 1, NOW)], 0);
+        blind.ended[0] = Entry { refuted: true, booked: true, booked_after_ms, ..blind.ended[0].clone() };
+        blind.ended[1].failed = 600;
+        facts(&[&of_page(blind), &gateway(&[(Watched, 1, NOW)])])
+    };
 
-    assert_eq!(facts(&[&of_page(blind), &gateway(&[(Watched, 1, NOW)])]), [(Stopped, 104, 155)]);
+    assert_eq!(listed(Some(3_000)), [(Stopped, 104, 155)]);
+    assert_eq!(listed(None), [], "the record of an earlier version reads as before");
 }
 
 /// Regression test: "Checking the nodes" stood above "Bookings stopped, ongoing", and there was no alert.
