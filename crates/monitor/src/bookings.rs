@@ -188,12 +188,10 @@ impl Ledger {
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
     fn hear_of_served(&mut self, booking: u64, node: usize) {
-        // If that node had failed it too, the time has made the difference.
-        let is_contrast = !self.unserved.iter().any(|failed| failed.booking == booking && failed.node == node);
         self.unserved.retain(|failed| {
             let is_served = failed.booking == booking;
             // An attempt that was lost to an outage may end long after that.
-            if is_served && is_contrast && failed.began > self.outage_at {
+            if is_served && failed.node != node && failed.began > self.outage_at {
                 self.suspects.entry(failed.node).or_default().contrast(failed);
             }
             !is_served
@@ -325,7 +323,10 @@ impl Ledger {
             suspect.serve(now);
         }
 
-        if let Some(booking) = booking {
+        // If this node had failed it too, the time has made the difference, and not the node.
+        let has_failed =
+            |booking: u64| self.unserved.iter().any(|failed| failed.booking == booking && failed.node == node);
+        if let Some(booking) = booking.filter(|booking| !has_failed(*booking)) {
             remember(&mut self.served, (booking, node), MOST_BOOKINGS);
             self.hear_of_served(booking, node);
         }
@@ -371,7 +372,9 @@ fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
         Outcome::Succeeded | Outcome::Blocked | Outcome::Abandoned => false,
         Outcome::Unavailable => status.leading() == Some(node),
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
-        Outcome::Failed | Outcome::Unanswered => reports_quorum(node, status),
+        Outcome::Failed | Outcome::Unanswered => {
+            reports_quorum(node, status) || (status.reports_quorum && status.leading() == Some(node))
+        }
     }
 }
 

@@ -95,6 +95,9 @@ fn no_node_is_blamed_for_a_booking_that_all_have_failed_and_one_has_served_at_th
     for at in [1, 5, 9, 13] {
         blamed_after(&mut ledger, &page, (at, at), &[0, 1, 2].map(|node| (node, Outcome::Failed)));
         assert_eq!(blamed_after(&mut ledger, &page, (at, at + 1), &[(0, Outcome::Succeeded)]), [0; 0]);
+
+        ledger.hear(&[Account { unserved: vec![at], ..Account::default() }], page.status());
+        assert_eq!(ledger.account().served, [], "nor at another gateway");
     }
 }
 
