@@ -283,6 +283,18 @@ mod tests {
     }
 
     #[test]
+    fn a_new_process_tells_the_other_gateways_of_the_last_booking_in_its_record() {
+        let nodes = healthy("http://a");
+        let mut before = Observer::new(Some(Record::open(None)));
+        locked(&nodes[0].attempts).counts.succeeded = 1;
+        before.review(&nodes, &[]);
+
+        let mut after = Observer::new(before.record.take());
+        after.review(&nodes, &[]);
+        assert!(after.run.ledger.account().succeeded_at.is_some());
+    }
+
+    #[test]
     fn a_run_ends_with_a_pause_and_with_any_change_of_the_list() {
         const LIST: &str = "Paris=http://a Lyon=http://b";
         let run = Run::new(&nodes(LIST));

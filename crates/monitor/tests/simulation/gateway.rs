@@ -84,7 +84,10 @@ impl Gateway {
     /// Begins another run. It keeps its record, and continues what that had open less than a minute ago.
     pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
         let open = if now.since(self.reviewed) < 60 * SECOND { self.publish(&keys(cluster)).open } else { Vec::new() };
-        let (monitor, ledger) = status_record::resume(&open, self.reviewed, cluster.nodes().len(), now);
+        let (monitor, mut ledger) = status_record::resume(&open, self.reviewed, cluster.nodes().len(), now);
+        if let Some(at) = self.ledger.succeeded_here_at() {
+            ledger.note_own_success(at);
+        }
 
         let ended = Some(calendar_ms(self.reviewed) + 1);
         self.ended.extend(self.recorder.open().map(|one| Incident { ended, ..one.clone() }));
