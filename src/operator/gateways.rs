@@ -184,7 +184,7 @@ impl Record {
         match (answer, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
                 replica.get_or_insert_with(|| Replica::of_gateway(&self.origin)).take_latest(
-                    page,
+                    *page,
                     clock_ms.unwrap_or(asked_ms),
                     asked_ms..=browser_ms(api),
                 );
@@ -200,7 +200,7 @@ impl Record {
         let answering = self.replica.as_mut().filter(|replica| !replica.is_lost());
         let Some(replica) = answering.filter(|replica| replica.page().has_earlier) else { return false };
         match gateway_status(&self.origin, Some(replica.page().first), EARLIER_PAGE_WITHIN).await {
-            StatusAnswer::Page(page, _) => replica.take_earlier(page),
+            StatusAnswer::Page(page, _) => replica.take_earlier(*page),
             StatusAnswer::Unsupported | StatusAnswer::Silent => false,
         }
     }

@@ -13,7 +13,7 @@ use super::client::{self, AbortOnDrop, fetched, whole_body};
 
 pub(crate) enum StatusAnswer {
     /// A page of the record, with the time on the gateway's clock unless a proxy has removed that header.
-    Page(Page, Option<u64>),
+    Page(Box<Page>, Option<u64>),
     /// The server keeps no record that this version can read.
     Unsupported,
     /// There was no usable response in time.
@@ -47,7 +47,7 @@ async fn fetch_status(url: &str, controller: Option<&AbortController>) -> Option
     let clock_ms = response.headers().get(CLOCK_HEADER).and_then(|ms| ms.parse().ok());
     let body = whole_body(&response).await?;
     match serde_json::from_slice::<Page>(&body) {
-        Ok(page) if page.format == FORMAT => Some(StatusAnswer::Page(page, clock_ms)),
+        Ok(page) if page.format == FORMAT => Some(StatusAnswer::Page(Box::new(page), clock_ms)),
         _ => Some(StatusAnswer::Unsupported),
     }
 }
