@@ -207,6 +207,7 @@ async fn a_row_keeps_its_place_and_the_beginning_of_its_outage() {
     let world = operator_of(ClusterOptions::default()).await;
     let browser = &world.browser;
     let of_row = |what: &str| format!("document.querySelector(\"{}\").{what}", row(2, ""));
+    browser.wait_for_element(&row(2, "")).await;
     let top = browser.evaluate(&of_row("getBoundingClientRect().top")).await;
     browser.click(&row(1, " [data-testid=node-switch]")).await;
     browser.wait_for_text("[data-testid=notice]", "this browser").await;
