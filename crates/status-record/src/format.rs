@@ -29,8 +29,9 @@ pub struct Page {
     pub storage: Storage,
     /// `yes`, `no` or `unknown`.
     pub bookings: String,
+    /// When a booking last succeeded through this gateway.
     pub last_booking: Option<u64>,
-    /// The same for all gateways that this one has heard since its start. Earlier versions do not say.
+    /// When a booking last succeeded through any gateway that this one has heard since its start. Earlier versions do not say.
     #[serde(default)]
     pub last_booking_anywhere: Option<u64>,
     pub open: Vec<Entry>,
@@ -81,7 +82,7 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// How long after the beginning one is first known to have. Earlier versions do not say.
+    /// How long after the beginning a booking is first known to have succeeded. Earlier versions do not say.
     #[serde(default, rename = "bookedAfterMs", skip_serializing_if = "Option::is_none")]
     pub booked_after_ms: Option<u64>,
     /// Of a node that was down or unreachable: another gateway has reached it all that time.

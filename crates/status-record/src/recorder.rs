@@ -210,8 +210,8 @@ impl Recorder {
         (at + FINDS_ALL_WITHIN_MS <= moment.now_ms && self.failures_since(at) >= FAILING_ATTEMPTS).then_some(at)
     }
 
-    /// Likewise, the first of those bookings must not hide all that precedes it. This lets a stop begin with that booking, and
-    /// returns the entry for the time before, if that has turned travellers away.
+    /// The first booking through another gateway must not hide the part of a stop that precedes it. If that part has turned
+    /// travellers away, this returns it as an entry of its own, and lets the stop begin with the booking.
     fn split_at_first_booking(&self, known: &mut Incident) -> Option<Incident> {
         let at = known.began + known.booked_after_ms.filter(|_| known.kind == Kind::Stopped)?;
         let failed_since = self.failures_since(at);
