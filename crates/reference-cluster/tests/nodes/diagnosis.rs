@@ -4,7 +4,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::cluster_with;
+use crate::support::{cluster_with, until};
 use reference_cluster::wire::{ClusterView, PeerState};
 use reference_cluster::{Client, Cluster, ClusterOptions};
 use serde_json::Value;
@@ -96,11 +96,7 @@ async fn only_the_leader_names_the_followers_that_keep_up_and_not_one_whose_link
         serde_json::from_value(view["keepingUp"].clone()).unwrap()
     };
     let until_named = async |leader: usize, expected: &[usize]| {
-        let started = Instant::now();
-        while keeping_up(leader).await != expected {
-            assert!(started.elapsed() < TIMEOUT, "node {leader} does not name {expected:?}");
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        until(&format!("node {leader} to name {expected:?}"), async || keeping_up(leader).await == expected).await;
     };
 
     let leader = cluster.wait_for_leader().await.unwrap();
