@@ -19,8 +19,8 @@ use status_record::{Adjustment, Entry, Incident, Kind, Moment, Positions, Readin
 
 use crate::attempts::Attempts;
 use crate::{clock, locked};
-use content::Content;
 pub use content::Machine;
+use content::{Content, whole_second};
 use disk::Writer;
 pub use disk::warning;
 
@@ -135,8 +135,7 @@ impl Record {
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
 
-        // The steady clock shows zero for all that is older than itself.
-        self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at.filter(|at| *at > Timestamp::ZERO));
+        self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
         if review.attempts.succeeded > 0 {
             self.booked_at = Some(review.now);
             self.note_last_booking();
@@ -152,7 +151,7 @@ impl Record {
 
     /// Returns the second in which a booking last succeeded through any gateway.
     fn last_booking_anywhere(&self) -> Option<u64> {
-        self.booked_anywhere_at.map(|at| self.clock.ms(at) / 1_000 * 1_000)
+        self.booked_anywhere_at.map(|at| whole_second(self.clock.ms(at)))
     }
 
     fn note_last_booking(&self) {
@@ -247,13 +246,6 @@ mod tests {
 
         record.follow(&review(&status, 16));
         assert_eq!(record.last_booking_anywhere(), Some(BEGAN_MS + 13_000));
-    }
-
-    #[test]
-    fn a_booking_at_another_gateway_that_is_too_old_to_be_dated_is_not_published() {
-        let mut record = record();
-        record.follow(&Review { booked_at: Some(Timestamp::ZERO), ..review(&steady(2), 1) });
-        assert_eq!(record.last_booking_anywhere(), None);
     }
 
     /// Regression test: another gateway resumed "Bookings are failing", because this one had forgotten the bookings since.

@@ -127,7 +127,7 @@ impl Content {
     }
 
     pub fn note_booking(&mut self, at_ms: u64) {
-        self.head.last_booking = Some(at_ms - at_ms % 1_000);
+        self.head.last_booking = Some(whole_second(at_ms));
     }
 
     /// Adds attempts to their minute, which is not the last one if a clock was set back.
@@ -240,6 +240,11 @@ impl Content {
         let former = unlisted.iter().filter_map(|machine| self.head.machines.get(*machine)?.name.clone()).collect();
         Entry { nodes, former, began, ..entry.clone() }
     }
+}
+
+/// Returns the time of a booking as it is published.
+pub const fn whole_second(ms: u64) -> u64 {
+    ms - ms % 1_000
 }
 
 #[cfg(test)]

@@ -63,7 +63,11 @@ impl Latest {
         let dated = |verdict: &AgedVerdict| Verdict { standing: verdict.standing, at: ago(verdict.ms_ago) };
         let served = self.served.iter().take(MOST_COMPARED);
         Account {
-            succeeded_at: self.succeeded_ms_ago.map(ago),
+            // The steady clock has no time for one that is much older than this process.
+            succeeded_at: self
+                .succeeded_ms_ago
+                .and_then(|ms| asked.as_millis().checked_sub(ms))
+                .map(Timestamp::from_millis),
             failed_in_a_row: self.failed_in_a_row,
             failing_since: self.failing_for_ms.map(ago),
             unserved: self.unserved.iter().copied().take(MOST_COMPARED).collect(),
@@ -114,6 +118,11 @@ mod tests {
 
         assert_eq!(latest.account(|key| (key == "Lyon").then_some(2), second(120)), account(110, 2));
         assert!(latest.account(|_| None, second(120)).verdicts.is_empty());
+    }
+
+    #[test]
+    fn a_booking_that_is_older_than_the_steady_clock_has_no_time() {
+        assert_eq!(Latest::with_failures(Some(20_001), 0).account(|_| None, second(20)).succeeded_at, None);
     }
 
     #[test]
