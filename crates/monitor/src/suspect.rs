@@ -15,7 +15,7 @@ pub struct Unserved {
     pub booking: u64,
     pub node: usize,
     pub began: Timestamp,
-    /// The last success before it began.
+    /// When a booking last had its answer before it began.
     pub follows: Option<Timestamp>,
     pub at: Timestamp,
 }
@@ -23,11 +23,11 @@ pub struct Unserved {
 /// Who has seen a node fail, the weakest witness first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Witness {
-    /// Only an earlier run of this gateway, whose record does not say when it last failed.
-    EarlierRun,
     /// At most another gateway.
     #[default]
     Other,
+    /// An earlier run of this gateway. The others may merely repeat that.
+    EarlierRun,
     /// This gateway has seen another node serve what it failed.
     Own,
 }
@@ -40,7 +40,7 @@ pub struct Suspect {
     contrasts: u32,
     first: Timestamp,
     last: Timestamp,
-    /// The success that the last of them followed.
+    /// The answer that the last of them followed.
     followed: Option<Timestamp>,
     /// How many it has served since.
     served: u32,
@@ -50,8 +50,8 @@ pub struct Suspect {
     tried_at: Timestamp,
     is_blamed: bool,
     witness: Witness,
-    /// An earlier run has seen it fail. The other gateways may merely repeat that.
-    is_inherited: bool,
+    /// The record of an earlier run does not say when it last failed, so `failed_at` is only the latest possible time.
+    is_undated: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
 }
@@ -59,7 +59,7 @@ pub struct Suspect {
 impl Suspect {
     /// Returns one that an earlier run has blamed when it ended `at` this time.
     pub fn inherited(at: Timestamp) -> Self {
-        Self { is_blamed: true, witness: Witness::EarlierRun, is_inherited: true, failed_at: at, ..Self::default() }
+        Self { is_blamed: true, witness: Witness::EarlierRun, is_undated: true, failed_at: at, ..Self::default() }
     }
 
     /// Blames it on the word of another gateway, where it has last failed `at` this time.
@@ -70,14 +70,14 @@ impl Suspect {
     }
 
     fn note_failure(&mut self, witness: Witness, at: Timestamp) {
-        self.failed_at = if self.witness == Witness::EarlierRun { at } else { self.failed_at.max(at) };
+        self.failed_at = if self.is_undated { at } else { self.failed_at.max(at) };
+        self.is_undated = false;
         self.witness = self.witness.max(witness);
     }
 
     /// Returns what to tell the other gateways while it is blamed.
     pub fn verdict(&self) -> Option<Verdict> {
-        let is_dated = self.witness != Witness::EarlierRun;
-        (self.is_blamed && is_dated).then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
+        (self.is_blamed && !self.is_undated).then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
     }
 
     /// Returns whether this gateway has evidence of its own.
@@ -87,7 +87,7 @@ impl Suspect {
 
     /// Returns whether it has only the word of another gateway, which is the one to see the node recover.
     pub fn is_hearsay(&self) -> bool {
-        self.witness == Witness::Other && !self.is_inherited
+        self.witness == Witness::Other
     }
 
     pub fn is_blamed(&self) -> bool {
@@ -118,7 +118,7 @@ impl Suspect {
         }
     }
 
-    /// Attempts that began without a success in between count once, because a moment's failure of all nodes loses them all.
+    /// Attempts that began without an answer in between count once, because a moment's failure of all nodes loses them all.
     pub fn contrast(&mut self, failed: &Unserved) {
         if self.contrasts > 0 && failed.follows <= self.followed {
             return;
