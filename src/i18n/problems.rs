@@ -151,6 +151,9 @@ texts! {
         repair_link: Template<1> = t("Vérifiez le réseau entre {0}."), t("Check the network between {0}.");
         repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}, puis leurs journaux."),
             t("Check the network between {0} and {1}, then their logs.");
+        repair_gateway =
+            "Vérifiez le réseau entre la passerelle des voyageurs et les nœuds, ou dirigez-les vers une autre passerelle.",
+            "Check the network between the travellers’ gateway and the nodes, or send them to another gateway.";
         repair_network = "Vérifiez le réseau entre les nœuds, puis leurs journaux.",
             "Check the network between the nodes, then their logs.";
         read_log: Counted<1> =

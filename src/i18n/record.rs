@@ -12,6 +12,11 @@ texts! {
             t("Les réservations échouent\u{a0}: aucune n’a abouti depuis {0}"),
             t("Bookings are failing: none has succeeded for {0}");
         failed_in_a_row: Template<1> = t("{0} tentatives de suite ont échoué."), t("{0} attempts in a row have failed.");
+        /// Value of these two: the host of a gateway.
+        stopped_at_gateway: Template<1> =
+            t("Des voyageurs passent par la passerelle {0} et ne peuvent pas y réserver."),
+            t("Travellers use gateway {0}, and cannot book there.");
+        at_gateway: Template<1> = t("à la passerelle {0}"), t("at gateway {0}");
         no_longer_failing = "Plus aucune réservation n’échoue.", "Bookings are no longer failing.";
         attempts_failed: Counted<1> =
             Counted { one: t("{0} tentative de réservation a échoué"), many: t("{0} tentatives de réservation ont échoué") },

@@ -332,6 +332,7 @@ impl Driver {
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
+            stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()
         };
         publish(self.operator.gateways, trouble);

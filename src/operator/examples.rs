@@ -26,7 +26,11 @@ pub fn offline(has_network: bool) -> Status {
 }
 
 pub fn failing_bookings() -> Status {
-    let status = with_problems(&[(Key::FailingBookings, Fault::FailingBookings { attempts: 7 }, Remedy::ReadLog)]);
+    let status = with_problems(&[(
+        Key::FailingBookings,
+        Fault::FailingBookings { attempts: 7, is_stop_at_gateway: false },
+        Remedy::ReadLog,
+    )]);
     changed(status, |status| status.bookings = Bookings::No)
 }
 

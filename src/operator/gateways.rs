@@ -54,6 +54,8 @@ pub(crate) struct GatewayTrouble {
     pub are_records_unreadable: bool,
     /// They have given their records before, and now answer with something else.
     pub withholding: Vec<String>,
+    /// Bookings have stopped at this one alone, and nobody books at the others.
+    pub stopped: Option<String>,
 }
 
 impl GatewayTrouble {

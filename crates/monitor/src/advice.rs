@@ -15,7 +15,7 @@ pub enum Remedy {
     Stop,
     Start,
     Restart,
-    /// Repair the network between the nodes, or on the way to the only one.
+    /// Repair the network between the nodes, or on the way to them.
     RepairLink,
     /// Read the log. If it shows nothing, the requests have failed on the way.
     ReadLog,
@@ -162,6 +162,7 @@ impl Status {
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader) => Remedy::RepairLink,
             (_, Fault::CutOff | Fault::LinkCut { .. }) => Remedy::RepairLink,
+            (_, Fault::FailingBookings { is_stop_at_gateway: true, .. }) => Remedy::RepairLink,
             (_, Fault::FailingBookings { .. } | Fault::FailingCalls(_) | Fault::Lagging { .. } | Fault::Slow(_)) => {
                 Remedy::ReadLog
             }

@@ -204,8 +204,9 @@ impl Monitor {
             self.tracks.stopped.backdate(Some(fell_silent).max(self.tracks.experience.succeeded_at).max(had_majority));
         }
 
-        let failing =
-            self.tracks.experience.failures.map(|Failures { attempts, .. }| Fault::FailingBookings { attempts });
+        let failing = self.tracks.experience.failures.map(|Failures { attempts, is_stop_at_gateway, .. }| {
+            Fault::FailingBookings { attempts, is_stop_at_gateway }
+        });
         self.tracks.failing_bookings.update(
             Key::FailingBookings,
             failing.map_or(Finding::Absent, Finding::Certain),

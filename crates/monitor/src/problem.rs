@@ -76,6 +76,7 @@ pub enum Fault {
     /// The nodes seem to work, but no booking succeeds.
     FailingBookings {
         attempts: u32,
+        is_stop_at_gateway: bool,
     },
     Down(Option<FailureReason>),
     /// This many members that are not in the list are missed by their peers.

@@ -13,7 +13,10 @@ use crate::{Attempt, Outcome};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Failures {
     pub since: Timestamp,
+    /// Zero if they have not been counted.
     pub attempts: u32,
+    /// The gateway that travellers use finds a stop, which the others do not. Only a page knows that, from their records.
+    pub is_stop_at_gateway: bool,
 }
 
 #[derive(Debug, Default)]
@@ -78,10 +81,10 @@ impl Streak {
     pub fn failures(&self, succeeded_at: Option<Timestamp>) -> Option<Failures> {
         let after_success = succeeded_at.map_or(Timestamp::ZERO, |at| at + BOOKING_TAKES);
         let since = self.sent.max(after_success).min(self.long_since()?);
-        Some(Failures { since, attempts: self.attempts })
+        Some(Failures { since, attempts: self.attempts, is_stop_at_gateway: false })
     }
 
-    /// Forgets the attempts that have turned out to be the first of another problem.
+    /// Forgets the attempts, unless they are a problem already, because they have turned out to have another cause.
     pub fn excuse(&mut self) {
         if !self.is_long {
             *self = Self::default();

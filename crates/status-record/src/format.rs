@@ -5,7 +5,7 @@ use std::ops::{Not, Range};
 use serde::{Deserialize, Serialize};
 
 use crate::incident::ONLY_BOOKINGS;
-use crate::{Agreement, Impact, Incident, Kind, OPEN, Positions, Source};
+use crate::{Agreement, Impact, Incident, Kind, OPEN, Positions, Source, Timeline};
 
 pub const PATH: &str = "/status.json";
 /// It changes only if an earlier reader would misunderstand a page. New fields and kinds are ignored.
@@ -82,7 +82,10 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// How long after the beginning a booking is first known to have succeeded. Earlier versions do not say.
+    /// Of a stop, failing bookings or a lost gateway: when they have succeeded and failed. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timeline: Option<Timeline>,
+    /// Some of those say instead how long after the beginning the first one has succeeded.
     #[serde(default, rename = "bookedAfterMs", skip_serializing_if = "Option::is_none")]
     pub booked_after_ms: Option<u64>,
     /// Of a node that was down or unreachable: another gateway has reached it all that time.
@@ -111,6 +114,7 @@ impl Entry {
             cause: incident.cause.clone(),
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
+            timeline: incident.timeline.clone(),
             booked_after_ms: incident.booked_after_ms,
             refuted: incident.is_refuted,
             probed: incident.is_probed,
@@ -130,6 +134,7 @@ impl Entry {
             is_probed: self.probed,
             failed_attempts: self.failed,
             impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
+            timeline: self.timeline.clone(),
             booked_after_ms: self.booked_after_ms,
             ..Incident::new(self.kind, subject, self.began)
         }

@@ -8,13 +8,11 @@ use std::ops::Range;
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
-use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, outdated};
+use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, lockout, outdated};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
 /// A beginning was seen if a gateway had watched for this time. Two that resume together do not do so in the same millisecond.
 const SEEN_AFTER_MS: u64 = 1_000;
-/// For this time, a booking at one gateway outweighs the failures at another.
-const BOOKING_COUNTS_FOR_MS: u64 = 30_000;
 
 /// Its times are those of the middle one of the gateways' clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,8 +22,6 @@ pub struct History {
     pub recurring_links: Vec<Incident>,
     /// The nodes that all gateways which answer miss now, although they hear that another one reaches them. That is no incident.
     pub reached_elsewhere: BTreeSet<String>,
-    /// An open stop at a gateway that travellers use, while another one reaches the nodes. A page may do so too, and find no stop.
-    pub stop_at_one_gateway: Option<Incident>,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -69,7 +65,6 @@ impl History {
         incidents.retain(|one| one.span().end >= complete_from || one.kind.is_of_bookings());
         // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
-        incidents.retain_mut(|one| outlasts_bookings(one, &witnesses));
 
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
         let answering = witnesses.iter().zip(replicas).filter(|(_, replica)| !replica.is_lost());
@@ -78,7 +73,6 @@ impl History {
             incidents,
             recurring_links,
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
-            stop_at_one_gateway: stop_at_one_gateway(&witnesses).cloned(),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             watched,
@@ -115,6 +109,12 @@ impl History {
     /// Returns the incidents that have not ended.
     pub fn open(&self) -> impl Iterator<Item = &Incident> {
         self.incidents.iter().filter(|one| one.is_open())
+    }
+
+    /// Returns an open stop at the gateway that travellers use, while another one reaches the nodes. A page may do so too, and find
+    /// no stop.
+    pub fn stop_at_one_gateway(&self) -> Option<&Incident> {
+        self.open().find(|one| one.gateway.is_some())
     }
 
     /// Returns when the first gateway began to watch.
@@ -186,7 +186,7 @@ impl History {
         }
         if own.is_open() {
             // The page has called that stop failing bookings.
-            return own.kind == Kind::FailingBookings && self.stop_at_one_gateway.is_some();
+            return own.kind == Kind::FailingBookings && self.stop_at_one_gateway().is_some();
         }
 
         let was_watched = |node: &String| self.watched_nodes.get(node).is_some_and(|times| times.covers(own.span()));
@@ -210,15 +210,26 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
     let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
+    let mut lockouts = Vec::new();
     for witness in witnesses {
         let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
-        for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
+        for account in witness.incidents_of(topic) {
+            let is_judged = account.kind.is_of_bookings() && !account.is_time_uncertain;
+            let times = if is_judged { lockout::times(account, witness, witnesses) } else { Vec::new() };
+            if !account.is_refuted || !times.is_empty() {
+                accounts.push(account);
+            }
+            lockouts.extend(times.into_iter().map(|time| (time, witness)));
+
+            // No check shows failing bookings, so they have no other times than those.
+            if account.is_refuted || (is_judged && account.kind == Kind::FailingBookings) {
+                continue;
+            }
             if account.is_time_uncertain || has_met_travellers(account, witnesses) {
                 seen.push(account.span());
             } else {
                 groups.entry(Claim::of(account)).or_default().extend(outdated.gaps(account.span()).iter());
             }
-            accounts.push(account);
         }
     }
     for (claim, spans) in groups {
@@ -226,6 +237,8 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         seen.extend(spans.into_iter().collect::<Spans>().without(&refuted).iter());
     }
 
+    let by_checks: Spans = seen.iter().cloned().collect();
+    seen.extend(lockouts.iter().map(|(time, _)| time.clone()));
     let seen: Spans = seen.into_iter().collect();
     let spans: Spans = seen.iter().map(|span| span.start..lasted_until(span.end, &seen, witnesses, watched)).collect();
     let spans: Vec<_> = spans.iter().collect();
@@ -237,7 +250,26 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
             parts[place].push(account);
         }
     }
-    spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
+
+    let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
+    let mut incidents: Vec<Incident> = incidents.collect();
+    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
+        name_gateway(stop, &by_checks, &lockouts);
+    }
+    incidents
+}
+
+/// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that
+/// lasts, the present counts. One gateway is the last to see the end of any stop, so it has to be alone with it for a while.
+fn name_gateway(stop: &mut Incident, by_checks: &Spans, lockouts: &[(Range<u64>, &Witness)]) {
+    let latest = lockouts.iter().filter(|(time, _)| stop.span().contains(&time.start)).max_by_key(|(time, _)| time.end);
+    let Some((_, witness)) = latest else { return };
+
+    let from = if stop.is_open() { witness.heard_at.saturating_sub(FINDS_ALL_WITHIN_MS) } else { stop.began };
+    if !by_checks.overlaps(from..stop.span().end) {
+        stop.gateway = Some(witness.origin.clone());
+        stop.subject.clear();
+    }
 }
 
 /// Returns until when a problem may have lasted that was `seen` until `end`. After a gap, gateways return one by one, and the one
@@ -257,50 +289,10 @@ fn lasted_until(end: u64, seen: &Spans, witnesses: &[Witness], watched: &Spans) 
 /// refute it, because they may not have used that gateway.
 fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
     match account.kind {
-        Kind::Stopped => has_kept_from_booking(account, witnesses),
         Kind::FailingCalls => !account.is_probed,
         Kind::Unstable => witnesses.iter().any(|witness| witness.has_seen_calls_fail_during(account)),
         _ => false,
     }
-}
-
-/// Returns whether a stop has kept travellers from booking, and none is known to have booked elsewhere.
-fn has_kept_from_booking(account: &Incident, witnesses: &[Witness]) -> bool {
-    let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
-    if !account.has_turned_travellers_away(heard_at) {
-        return false;
-    }
-
-    // Its gateway may not have heard the others.
-    let has_heard_others = witnesses.iter().any(|witness| witness.has_heard_others_in(account));
-    !witnesses.iter().any(|witness| {
-        witness.has_last_booked_during(account) || (!has_heard_others && witness.has_noted_booking_during(account))
-    })
-}
-
-/// Returns an open stop that keeps travellers from booking, although another gateway has found none for a while.
-fn stop_at_one_gateway(witnesses: &[Witness]) -> Option<&Incident> {
-    let heard_at = witnesses.iter().map(|witness| witness.heard_at).max()?;
-    let lately = heard_at.saturating_sub(FINDS_ALL_WITHIN_MS)..OPEN;
-
-    let topic = (Kind::Stopped, Vec::new());
-    let stops = witnesses.iter().flat_map(|witness| witness.incidents_of(&topic));
-    stops.filter(|stop| stop.is_open() && !stop.is_refuted).find(|stop| {
-        has_kept_from_booking(stop, witnesses) && refutations(&topic, Claim::of(stop), witnesses).covers(lately.clone())
-    })
-}
-
-/// Gateways that cannot reach each other do not hear of each other's successes. This dates bookings that are still said to fail
-/// from the last success at any of them, and returns whether that is long enough ago.
-fn outlasts_bookings(incident: &mut Incident, witnesses: &[Witness]) -> bool {
-    if incident.kind != Kind::FailingBookings || !incident.is_open() {
-        return true;
-    }
-
-    let booked_at = witnesses.iter().filter_map(|witness| witness.booked_at).max();
-    let Some(booked_at) = booked_at.filter(|at| *at > incident.began.saturating_add(TOLERANCE_MS)) else { return true };
-    incident.began = booked_at;
-    witnesses.iter().any(|witness| witness.heard_at.saturating_sub(booked_at) >= BOOKING_COUNTS_FOR_MS)
 }
 
 /// Returns when any gateway knows better than one that has recorded `topic`.
@@ -319,10 +311,8 @@ fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans 
 fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<Incident> {
     // The gateway with the best view misses the fewest nodes, for the shortest time.
     let best = accounts.iter().min_by_key(|one| (one.subject.len(), one.lasted_ms(OPEN)))?;
-    // One that was blind for much longer has counted the attempts of that time too.
-    let is_counted = |one: &Incident| one.began.saturating_add(FINDS_ALL_WITHIN_MS) >= span.start;
-    let counted = || accounts.iter().filter(|one| is_counted(one));
-    let has_booked = counted().any(|one| one.impact == Impact::Continued);
+    let has_booked = accounts.iter().any(|one| one.impact == Impact::Continued && one.begins_about_with(&span));
+    let failed = || accounts.iter().map(|one| one.failed_in(&span));
 
     let ended = Some(span.end).filter(|end| *end != OPEN);
     let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
@@ -333,9 +323,11 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
         found_at: watched_again.filter(|at| *at < span.end),
         is_time_uncertain: accounts.iter().all(|one| one.is_time_uncertain),
-        failed_attempts: counted().fold(0, |sum, one| one.failed_attempts.saturating_add(sum)),
-        has_uncounted_attempts: accounts.iter().any(|one| !is_counted(one) && one.failed_attempts > 0),
+        failed_attempts: failed().flatten().fold(0, u32::saturating_add),
+        has_uncounted_attempts: failed().any(|count| count.is_none()),
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
+        is_refuted: false,
+        timeline: None,
         booked_after_ms: None,
         ..(*best).clone()
     })

@@ -3,11 +3,11 @@
 use std::ops::Range;
 
 use failover::FailureReason;
-use monitor::{FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN};
+use monitor::{Failing, Fault, Key, RECONNECTS_WITHIN};
 use serde::{Deserialize, Serialize};
 
 use crate::witness::FINDS_ALL_WITHIN_MS;
-use crate::{Agreement, OPEN};
+use crate::{Agreement, OPEN, Spans, Timeline};
 
 /// A browser and a gateway may date the same thing this far apart.
 pub(crate) const TOLERANCE_MS: u64 = 3_000;
@@ -95,6 +95,11 @@ impl Kind {
         matches!(self, Self::Stopped | Self::FailingBookings)
     }
 
+    /// Returns whether the merge has to know at which times people have booked in it.
+    pub(crate) const fn has_timeline(self) -> bool {
+        self.is_of_bookings() || matches!(self, Self::Gateway)
+    }
+
     /// Returns whether it is about the cluster as a whole. Any nodes that it names are only circumstances.
     pub const fn is_of_cluster(self) -> bool {
         matches!(self, Self::Stopped | Self::FailingBookings | Self::UnlistedDown | Self::Network | Self::Unwatched)
@@ -151,8 +156,12 @@ pub struct Incident {
     /// Others have failed at a gateway that was blind for longer, and it is not known how many of them in this time.
     pub has_uncounted_attempts: bool,
     pub impact: Impact,
-    /// If bookings have continued: how long after its beginning a gateway first knew one to have succeeded.
+    /// When its gateway has seen bookings succeed and fail, for the kinds that [have that](Kind::has_timeline).
+    pub timeline: Option<Timeline>,
+    /// Some earlier versions say instead how long after its beginning the first one has succeeded.
     pub booked_after_ms: Option<u64>,
+    /// Of a stop that only the gateway of the travellers has had: its origin.
+    pub gateway: Option<String>,
     /// What became of this browser's requests meanwhile.
     pub requests: Requests,
     /// Earlier versions recorded the failure of every node as one incident.
@@ -269,11 +278,31 @@ impl Incident {
         (are_counted && self.kind.is_of_bookings()).then_some(self.failed_attempts)
     }
 
-    /// Returns whether many attempts have failed in a stop, and its gateway has heard of no booking. A stop of a few seconds does
-    /// not count, because no gateway would have noted one yet.
-    pub(crate) fn has_turned_travellers_away(&self, now_ms: u64) -> bool {
-        let is_long = self.lasted_ms(now_ms) >= FINDS_ALL_WITHIN_MS;
-        is_long && self.failed_attempts >= FAILING_ATTEMPTS && self.impact != Impact::Continued
+    /// Returns when its gateway knows bookings to have succeeded. Without a timeline, they may have from the first one on.
+    pub(crate) fn booked_times(&self) -> Spans {
+        if let Some(timeline) = &self.timeline {
+            return timeline.booked(self.began);
+        }
+
+        let first = self.began.saturating_add(self.booked_after_ms.unwrap_or(0));
+        (self.impact == Impact::Continued).then_some(first..self.span().end).into_iter().collect()
+    }
+
+    /// Returns how many of its attempts have failed in a part of its time; `None` if that is not known.
+    pub(crate) fn failed_in(&self, time: &Range<u64>) -> Option<u32> {
+        match &self.timeline {
+            Some(timeline) if !self.is_about_as_long_as(time) => timeline.failed_in(self.began, time),
+            _ => (self.begins_about_with(time) || self.failed_attempts == 0).then_some(self.failed_attempts),
+        }
+    }
+
+    /// Returns whether it has not begun much earlier than a time, as it has at a gateway that was blind before.
+    pub(crate) fn begins_about_with(&self, time: &Range<u64>) -> bool {
+        self.began.saturating_add(FINDS_ALL_WITHIN_MS) >= time.start
+    }
+
+    fn is_about_as_long_as(&self, time: &Range<u64>) -> bool {
+        self.begins_about_with(time) && self.span().end <= time.end.saturating_add(FINDS_ALL_WITHIN_MS)
     }
 
     /// Returns which requests its node has failed, as a page has to understand the record of a gateway; `None` for other kinds.

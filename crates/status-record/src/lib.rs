@@ -8,13 +8,16 @@
 //! | module | contents |
 //! |---|---|
 //! | `incident` | [`Incident`] and its [`Kind`] |
+//! | `timeline` | when bookings have succeeded and failed during one |
 //! | `positions` | where its machines are in a list |
 //! | `recorder` | turns the monitor's status into incidents, in a gateway and in a page |
+//! | `recent` | the attempts that it remembers for one that is dated back |
 //! | `resumption` | what a restarted gateway continues of them |
 //! | `clock` | the time by which a gateway dates them |
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `history` | the merge of all records |
+//! | `lockout` | when travellers were turned away at one gateway, and nobody booked at any |
 //! | `outdated` | what a gateway keeps open only because it cannot see the end |
 //! | `recurrence` | what is listed of a problem that comes and goes |
 //! | `observations` | what a page's monitor takes from it |
@@ -25,14 +28,17 @@ mod clock;
 mod format;
 mod history;
 mod incident;
+mod lockout;
 mod observations;
 mod outdated;
 mod positions;
+mod recent;
 mod recorder;
 mod recurrence;
 mod replica;
 mod resumption;
 mod spans;
+mod timeline;
 mod witness;
 
 pub use clock::{Adjustment, Agreement, Reading, RecordClock};
@@ -45,3 +51,4 @@ pub use recurrence::listed;
 pub use replica::{Machines, Replica};
 pub use resumption::{RESUMED_WITHIN_MS, resume};
 pub use spans::{OPEN, Spans};
+pub use timeline::Timeline;

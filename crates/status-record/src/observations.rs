@@ -40,9 +40,12 @@ impl History {
             }
         }
 
-        let failing = self.open().find(|one| one.kind == Kind::FailingBookings).or(self.stop_at_one_gateway.as_ref());
-        experience.failures =
-            failing.map(|one| Failures { since: ago(one.lasted_ms(now_ms)), attempts: one.failed_attempts });
+        let failing = self.open().find(|one| one.kind == Kind::FailingBookings).or(self.stop_at_one_gateway());
+        experience.failures = failing.map(|one| Failures {
+            since: ago(one.lasted_ms(now_ms)),
+            attempts: one.failed_attempts,
+            is_stop_at_gateway: one.gateway.is_some(),
+        });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.present.extend(self.present_nodes(keys, now_ms));

@@ -3,14 +3,13 @@
 //! An incident begins with a confirmed problem, and ends only when the monitor rules that problem out. An observer that is
 //! blind for a while therefore ends nothing.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use failover::Timestamp;
-use monitor::{
-    ANSWERS_WITHIN, Contact, Elsewhere, FAILING_ATTEMPTS, Failing, Fault, Key, NodeStatus, Problem, Sight, Status,
-};
+use monitor::{ANSWERS_WITHIN, Contact, Elsewhere, Failing, Fault, Key, NodeStatus, Problem, Sight, Status};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
+use crate::recent::Recent;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
 
@@ -22,8 +21,6 @@ const UNDER_WAY_MS: u64 = 1_000;
 const END_SHOWS_WITHIN_MS: u64 = 2_000;
 /// A booking may succeed this long before the checks see that a stop is over, because they may wait for a timeout first.
 const STOP_CLEARS_WITHIN_MS: u64 = 6_000;
-/// How many moments with failed attempts are remembered, for a problem that is found after it began.
-const REMEMBERED: usize = 256;
 
 /// What an observer knows at one moment.
 pub struct Moment<'a> {
@@ -67,8 +64,7 @@ pub struct Recorder {
     /// incident of the run before.
     began_ms: u64,
     open: BTreeMap<Topic, Open>,
-    /// When attempts have failed, and how many.
-    failures: VecDeque<(u64, u32)>,
+    recent: Recent,
 }
 
 #[derive(Debug, Default)]
@@ -112,9 +108,7 @@ impl Recorder {
     /// Moves all that it remembers by the correction of a clock.
     pub fn correct(&mut self, by_ms: i64) {
         self.began_ms = self.began_ms.saturating_add_signed(by_ms);
-        for (at, _) in &mut self.failures {
-            *at = at.saturating_add_signed(by_ms);
-        }
+        self.recent.correct(by_ms);
 
         for open in self.open.values_mut() {
             open.incident.shift(by_ms);
@@ -130,29 +124,23 @@ impl Recorder {
         let mut found = self.find(moment);
         let positions = Positions::of(moment.keys);
         let failed = moment.attempts.map_or(0, |attempts| attempts.failed);
-        self.remember_failures(failed, moment.now_ms);
+        self.recent.note(failed, moment.booked_ms(), moment.now_ms);
 
         let mut ended = Vec::new();
         let mut changed = Vec::new();
         for (topic, mut open) in std::mem::take(&mut self.open) {
             let before = open.incident.clone();
-            if open.incident.kind.is_listed() {
-                open.incident.failed_attempts = open.incident.failed_attempts.saturating_add(failed);
-            }
+            open.note_attempts(failed, moment);
 
             match found.remove(&topic) {
-                Some(mut new) => {
-                    if self.separate(&mut open, &mut new.incident, moment) {
+                Some(new) => {
+                    if open.is_replaced_by(&new.incident) {
                         let end = new.incident.announced.and(Some(End::Unseen));
                         ended.push(open.end(new.incident.began, end));
                         found.insert(topic, new);
                         continue;
                     }
                     open.continue_with(new, moment);
-                    // Later on, the times of the failures would be forgotten.
-                    if before.booked_after_ms.is_none() {
-                        ended.extend(self.split_at_first_booking(&mut open.incident));
-                    }
                 }
                 None => {
                     if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {
@@ -169,71 +157,16 @@ impl Recorder {
         }
 
         for (topic, new) in found.into_iter().filter(|(_, new)| new.may_begin) {
-            let failed_attempts =
-                if new.incident.kind.is_listed() { self.failures_since(new.incident.began) } else { 0 };
-            let incident = Incident { failed_attempts, ..new.incident };
+            let Incident { kind, began, .. } = new.incident;
+            let failed_attempts = if kind.is_listed() { self.recent.failed_since(began) } else { 0 };
+            let timeline = (kind.has_timeline() && moment.attempts.is_some()).then(|| self.recent.timeline(began));
+            let incident = Incident { failed_attempts, timeline, ..new.incident };
             changed.push(incident.clone());
             self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true, ..Open::default() });
         }
 
         ended.append(&mut changed);
         ended
-    }
-
-    fn remember_failures(&mut self, failed: u32, now_ms: u64) {
-        if failed == 0 {
-            return;
-        }
-
-        if self.failures.len() == REMEMBERED {
-            self.failures.pop_front();
-        }
-        self.failures.push_back((now_ms, failed));
-    }
-
-    /// Returns whether `new` is another incident than the `open` one of its topic, which then ends when that begins.
-    fn separate(&self, open: &mut Open, new: &mut Incident, moment: &Moment<'_>) -> bool {
-        let Some(at) = self.stopped_anew_at(&open.incident, moment) else { return open.is_replaced_by(new) };
-        new.began = at;
-        open.incident.failed_attempts = open.incident.failed_attempts.saturating_sub(self.failures_since(at));
-        true
-    }
-
-    /// A stop in which people book through other gateways is not listed. If they cease to, another entry begins with the last of
-    /// those bookings, so that a single one does not hide all that follows. This returns that time.
-    fn stopped_anew_at(&self, known: &Incident, moment: &Moment<'_>) -> Option<u64> {
-        if known.kind != Kind::Stopped || known.impact != Impact::Continued {
-            return None;
-        }
-
-        let at = moment.booked_ms()? + UNDER_WAY_MS;
-        (at + FINDS_ALL_WITHIN_MS <= moment.now_ms && self.failures_since(at) >= FAILING_ATTEMPTS).then_some(at)
-    }
-
-    /// The first booking through another gateway must not hide the part of a stop that precedes it. If that part has turned
-    /// travellers away, this returns it as an entry of its own, and lets the stop begin with the booking.
-    fn split_at_first_booking(&self, known: &mut Incident) -> Option<Incident> {
-        let at = known.began + known.booked_after_ms.filter(|_| known.kind == Kind::Stopped)?;
-        let failed_since = self.failures_since(at);
-        let before = Incident {
-            ended: Some(at),
-            failed_attempts: known.failed_attempts.saturating_sub(failed_since),
-            impact: Impact::Unsaid,
-            booked_after_ms: None,
-            ..known.clone()
-        };
-        if !before.has_turned_travellers_away(at) {
-            return None;
-        }
-
-        *known = Incident { began: at, failed_attempts: failed_since, booked_after_ms: Some(0), ..known.clone() };
-        Some(before)
-    }
-
-    fn failures_since(&self, since_ms: u64) -> u32 {
-        // A time that is computed back from the present may be off by a few milliseconds.
-        let since = self.failures.iter().filter(|(at, _)| at + 100 >= since_ms);
-        since.fold(0, |sum, (_, count)| count.saturating_add(sum))
     }
 
     /// Returns all that is so at this moment.
@@ -338,7 +271,7 @@ impl Recorder {
         // Without a success, bookings are known to have failed only until the last attempt.
         let began = open.incident.began;
         if key == Key::FailingBookings && moment.attempts.is_some() && moment.booked_ms() < Some(began) {
-            return Some((self.failures.back().map_or(began, |(at, _)| *at), None));
+            return Some((self.recent.failed_at().unwrap_or(began), None));
         }
 
         let is_back = |node: &NodeStatus| node.contact.answers() && node.excused.iter().all(|one| one.key != key);
@@ -349,6 +282,19 @@ impl Recorder {
 }
 
 impl Open {
+    fn note_attempts(&mut self, failed: u32, moment: &Moment<'_>) {
+        let Incident { kind, began, failed_attempts, timeline, .. } = &mut self.incident;
+        if kind.is_listed() {
+            *failed_attempts = failed_attempts.saturating_add(failed);
+        }
+        if let Some(timeline) = timeline {
+            timeline.note_failures(*began, moment.now_ms, failed);
+            if let Some(at) = moment.booked_ms() {
+                timeline.note_booking(*began, at);
+            }
+        }
+    }
+
     /// Returns whether `new`, which has the same topic, is another maintenance, or is dated by another clock.
     fn is_replaced_by(&self, new: &Incident) -> bool {
         let known = &self.incident;
@@ -397,9 +343,8 @@ impl Open {
 
         self.booked = self.booked.or(moment.booked_ms().filter(|at| *at >= known.began + UNDER_WAY_MS));
         let end_shows_within_ms = if known.kind == Kind::Stopped { STOP_CLEARS_WITHIN_MS } else { END_SHOWS_WITHIN_MS };
-        if let Some(at) = self.booked.filter(|at| at + end_shows_within_ms <= moment.now_ms) {
+        if self.booked.is_some_and(|at| at + end_shows_within_ms <= moment.now_ms) {
             known.impact = Impact::Continued;
-            known.booked_after_ms = Some(at.saturating_sub(known.began));
         }
     }
 

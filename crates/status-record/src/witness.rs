@@ -15,7 +15,9 @@ const FOLLOWS_WITHIN_MS: u64 = 5_000;
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
 pub(crate) struct Witness {
-    origin: String,
+    pub origin: String,
+    /// It has not answered the last request.
+    pub is_lost: bool,
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
     pub runs: Vec<Run>,
     /// When its entries of a topic have merely repeated what it knew before. See [`crate::outdated`].
@@ -72,7 +74,7 @@ impl Witness {
 
         let mut all = replica.incidents(machines);
         align(&mut all, shift_ms);
-        refute_stops(&mut all, now);
+        refute_stops(&mut all);
         if replica.is_lost() {
             cut_to(&mut all, horizon.unwrap_or(0)..now);
         }
@@ -96,6 +98,7 @@ impl Witness {
         let run = |run: Incident| Run { span: run.span(), nodes: failover::sort::collect(run.subject) };
         Self {
             origin: replica.origin.clone(),
+            is_lost: replica.is_lost(),
             incidents,
             runs: runs.into_iter().map(run).collect(),
             outdated: BTreeMap::new(),
@@ -121,45 +124,6 @@ impl Witness {
     pub fn missed_only_here(&self) -> BTreeSet<String> {
         let refuted = self.incidents.values().flatten().filter(|one| one.kind.is_of_node() && one.is_refuted);
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
-    }
-
-    /// Returns whether a stop is its own, and it would have noted a booking at another gateway, as it did until that began.
-    pub fn has_heard_others_in(&self, stop: &Incident) -> bool {
-        let own = self.incidents_of(&stop.topic());
-        let before = own.get(own.partition_point(|one| one.span().end < stop.began));
-        before.is_some_and(|one| one.impact == Impact::Continued && one.ended == Some(stop.began))
-            && !self.misses_other_gateway().overlaps(stop.span())
-    }
-
-    /// Returns whether its last booking falls into a stop that another gateway has recorded.
-    pub fn has_last_booked_during(&self, stop: &Incident) -> bool {
-        self.booked_at.is_some_and(|at| narrowed(stop.span()).contains(&at))
-    }
-
-    /// Returns whether its incidents show a booking during such a stop.
-    pub fn has_noted_booking_during(&self, stop: &Incident) -> bool {
-        let (inner, around) = (narrowed(stop.span()), widened(stop.span()));
-        let may_have_booked = |one: &Incident| {
-            let first_booking = one.began.saturating_add(one.booked_after_ms.unwrap_or(0));
-            one.impact == Impact::Continued && first_booking < inner.end && one.span().end > inner.start
-        };
-
-        // Only a problem that has lasted no longer than the stop shows that its bookings fell into it. The outage of a gateway
-        // may be longer: bookings in it show that travellers go around that gateway.
-        let shows_one = |one: &Incident| {
-            let is_no_longer = around.start <= one.began && one.span().end <= around.end;
-            may_have_booked(one) && (is_no_longer || one.kind == Kind::Gateway)
-        };
-        // One that has seen none throughout the stop knows better than a longer one. The problem of a node may have been dated
-        // back, or out of sight, and then has noted no bookings.
-        let shows_none = |one: &Incident| {
-            let watched = widened(one.span());
-            let has_watched = watched.start <= stop.began && stop.span().end <= watched.end;
-            matches!(one.kind, Kind::Gateway | Kind::Stopped) && has_watched && !may_have_booked(one)
-        };
-
-        let all = || self.incidents.values().flatten();
-        all().any(shows_one) && !all().any(shows_none)
     }
 
     /// Returns whether the node of an incident has failed travellers' calls here in its time.
@@ -238,7 +202,7 @@ impl Witness {
     }
 
     /// Returns about when it has recorded the outage of another gateway.
-    fn misses_other_gateway(&self) -> Spans {
+    pub fn misses_other_gateway(&self) -> Spans {
         let outages = self.incidents.values().flatten().filter(|one| one.kind == Kind::Gateway);
         outages.filter(|one| !one.subject.contains(&self.origin)).map(Incident::span).map(widened).collect()
     }
@@ -258,24 +222,19 @@ pub(crate) fn widened(span: Range<u64>) -> Range<u64> {
 }
 
 /// Returns a time without its ends, which are not exact.
-fn narrowed(span: Range<u64>) -> Range<u64> {
+pub(crate) fn narrowed(span: Range<u64>) -> Range<u64> {
     span.start.saturating_add(TOLERANCE_MS)..span.end.saturating_sub(TOLERANCE_MS)
 }
 
 /// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One
-/// with bookings of its own need only fall into that time, and one that has turned travellers away shows that they did not.
-fn refute_stops(incidents: &mut [Incident], now_ms: u64) {
+/// with bookings of its own need only fall into that time.
+fn refute_stops(incidents: &mut [Incident]) {
     let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
-    let losses: Vec<_> = losses.map(|one| (one.span(), one.booked_after_ms)).collect();
+    let losses: Vec<_> = losses.map(Incident::span).collect();
 
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
-        let has_caused_it = |(loss, booked_after_ms): &(Range<u64>, Option<u64>)| {
-            // The stops of a version that does not date bookings may not have noted any.
-            if booked_after_ms.is_some() && stop.has_turned_travellers_away(now_ms) {
-                return false;
-            }
-
+        let has_caused_it = |loss: &Range<u64>| {
             let around = widened(loss.clone());
             let is_within = around.start <= start && end <= around.end;
             let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;

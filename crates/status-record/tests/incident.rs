@@ -179,7 +179,7 @@ fn the_monitor_of_a_page_hears_all_times_on_its_own_clock_and_none_from_before_i
         incident(Gateway, "g", 0..1_045_000),
     ];
     let (experience, recorded) = heard(&incidents, Some(980_000));
-    assert_eq!(experience.failures, Some(Failures { since: second(90), attempts: 25 }));
+    assert_eq!(experience.failures, Some(Failures { since: second(90), attempts: 25, is_stop_at_gateway: false }));
     assert_eq!((experience.succeeded_at, recorded.last_end), (Some(second(79)), Some(second(70))));
 
     let (experience, recorded) = heard(&[incident(Down, "a", 0..949_000)], Some(900_000));

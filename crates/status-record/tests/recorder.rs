@@ -4,6 +4,7 @@ use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
     Contact, Elsewhere, Failing, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem, Reply, Sight, Status,
 };
+use serde_json::json;
 use status_record::{Agreement, Attempts, End, Impact, Incident, Kind, Moment, Recorder};
 
 /// Returns what has ended in a story in which the node is `u`p or `d`own, or the observer is `h`idden. A digit is the
@@ -142,7 +143,8 @@ const fn problem(key: Key, fault: Fault, since: u64) -> Problem {
 
 const DOWN: Problem = problem(Key::Absent(1), Fault::Down(None), 20);
 const STOPPED: Problem = problem(Key::Stopped, Fault::Stopped, 20);
-const FAILING: Problem = problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20 }, 20);
+const FAILING: Problem =
+    problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20, is_stop_at_gateway: false }, 20);
 
 fn spans(incidents: &[Incident]) -> Vec<(Kind, u64, Option<u64>)> {
     incidents.iter().map(|one| (one.kind, one.began / 1_000, one.ended.map(|ms| ms / 1_000))).collect()
@@ -251,49 +253,26 @@ fn a_stop_notes_a_booking_through_another_gateway_only_if_it_has_outlasted_that_
         gateway.booked = Some(22);
         gateway.at(until, &[STOPPED], 0);
 
-        let stop = gateway.at(40, &[], 0).remove(0);
-        assert_eq!((stop.impact == Impact::Continued, stop.booked_after_ms), (has_booked, has_booked.then_some(2_000)));
-    }
-}
-
-/// Regression test: the stop left the list when the travellers were sent to another gateway.
-#[test]
-fn the_time_before_the_first_booking_through_another_gateway_is_a_stop_of_its_own_if_many_attempts_failed() {
-    for (failed, expected) in [(20, vec![(20_000, Some(60_000), 20)]), (19, vec![])] {
-        let mut gateway = Gateway::new();
-        gateway.at(21, &[STOPPED], 0);
-        gateway.at(40, &[STOPPED], failed);
-        gateway.booked = Some(60);
-
-        let changed = [gateway.at(66, &[STOPPED], 3), gateway.at(67, &[STOPPED], 0)].concat();
-        let without_booking = changed.iter().filter(|one| one.impact != Impact::Continued);
-        assert_eq!(Vec::from_iter(without_booking.map(|one| (one.began, one.ended, one.failed_attempts))), expected);
+        assert_eq!(gateway.at(40, &[], 0)[0].impact == Impact::Continued, has_booked);
     }
 }
 
 #[test]
-fn attempts_that_fail_after_the_first_booking_never_count_for_the_time_before_it() {
+fn a_stop_has_a_timeline_from_its_beginning_although_it_is_found_later_and_the_problem_of_a_node_has_none() {
     let mut gateway = Gateway::new();
-    gateway.at(21, &[STOPPED], 0);
-    for at in 60..400 {
-        gateway.booked = Some(at);
-        assert!(gateway.at(at, &[STOPPED], 1).iter().all(Incident::is_open), "at {at} s");
+    for (at, booked, failed) in [(19, 19, 1), (21, 19, 2), (23, 22, 0), (24, 22, 4)] {
+        gateway.booked = Some(booked);
+        gateway.at(at, &[], failed);
     }
-}
+    gateway.at(25, &[STOPPED, DOWN], 0);
 
-/// Regression test: one booking from the office hid that no traveller could book, for as long as that lasted.
-#[test]
-fn a_stop_begins_anew_when_attempts_go_on_failing_and_nobody_books_elsewhere_any_more() {
-    for (failed, expected) in
-        [(20, vec![(Kind::Stopped, 20, Some(23)), (Kind::Stopped, 23, None)]), (19, vec![(Kind::Stopped, 20, None)])]
-    {
-        let mut gateway = Gateway::new();
-        gateway.at(21, &[STOPPED], 0);
-        gateway.booked = Some(22);
-        gateway.at(28, &[STOPPED], 0);
-
-        assert_eq!(spans(&gateway.at(35, &[STOPPED], failed)), expected);
-    }
+    let changed = gateway.at(30, &[STOPPED, DOWN], 8);
+    let expected = json!([
+        { "from": 1, "to": 1, "booked": false, "failed": 2 },
+        { "from": 2, "to": 2, "booked": true, "failed": 0 },
+        { "from": 4, "to": 10, "booked": false, "failed": 12 },
+    ]);
+    assert_eq!((json!(changed[0].timeline), &changed[1].timeline), (expected, &None));
 }
 
 #[test]

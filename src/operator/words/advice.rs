@@ -18,7 +18,8 @@ pub fn cause(advice: &Advice, status: &Status) -> Option<String> {
     let problem = advice.problems.first()?;
     match problem.fault {
         Fault::Stopped => None,
-        Fault::FailingBookings { attempts } => Some(record().failed_in_a_row.number(attempts.into())),
+        Fault::FailingBookings { attempts: 0, .. } => None,
+        Fault::FailingBookings { attempts, .. } => Some(record().failed_in_a_row.number(attempts.into())),
         _ if is_in_title(status) => None,
         fault => Some(statement(fault, &advice.nodes) + "."),
     }
@@ -59,6 +60,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
                 text.repair_links.fill([&nodes, &with_article(&status.cut_off_from(node))])
             }
             Some((_, fault)) if fault.is_unreachable() => text.repair_way.fill([&nodes]),
+            Some((_, Fault::FailingBookings { .. })) => text.repair_gateway.to_owned(),
             Some((Subject::Link(..), _)) => text.repair_link.fill([&nodes]),
             _ => text.repair_network.to_owned(),
         },
@@ -89,6 +91,15 @@ mod tests {
 
         let stopped = with_problems(&[(Key::Stopped, Fault::Stopped, Remedy::Wait)]);
         assert_eq!(lines(&stopped), ["|Wait a few seconds: enough nodes are back for bookings to resume."]);
+    }
+
+    #[test]
+    fn a_stop_at_the_gateway_of_the_travellers_has_its_own_remedy_and_no_count_unless_that_is_known() {
+        let fault = Fault::FailingBookings { attempts: 0, is_stop_at_gateway: true };
+        assert_eq!(
+            lines(&with_problems(&[(Key::FailingBookings, fault, Remedy::RepairLink)])),
+            ["|Check the network between the travellers’ gateway and the nodes, or send them to another gateway."]
+        );
     }
 
     #[test]

@@ -4,6 +4,7 @@ use monitor::Status;
 
 use super::{gateways_lost, hosts};
 use crate::i18n::maintenance::maintenance;
+use crate::i18n::record::record;
 use crate::i18n::situation::situation;
 use crate::i18n::template::Counted;
 use crate::operator::gateways::GatewayTrouble;
@@ -18,6 +19,7 @@ impl GatewayTrouble {
         let sentences = [
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
+            hosts(self.stopped.as_slice()).map(|host| record().stopped_at_gateway.fill([&host])),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
@@ -63,7 +65,7 @@ impl GatewayTrouble {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::operator::examples::{english, offline, well, with_dead};
+    use crate::operator::examples::{english, failing_bookings, offline, well, with_dead};
 
     fn every_trouble() -> GatewayTrouble {
         GatewayTrouble {
@@ -73,6 +75,7 @@ mod tests {
             with_other_nodes: vec!["https://d".into()],
             are_records_unreadable: true,
             withholding: vec!["https://e".into()],
+            stopped: None,
         }
     }
 
@@ -83,6 +86,13 @@ mod tests {
         let sentence = english(|| trouble.sentence(&well(3)).unwrap_or_default());
         assert_eq!(sentence, "The record of gateway b cannot be loaded.");
         assert!(trouble.is_the_only_trouble(&well(3)));
+    }
+
+    #[test]
+    fn the_gateway_at_which_travellers_cannot_book_is_named() {
+        let trouble = GatewayTrouble { stopped: Some("https://b".into()), ..GatewayTrouble::default() };
+        let sentence = english(|| trouble.sentence(&failing_bookings()).unwrap_or_default());
+        assert_eq!(sentence, "Travellers use gateway b, and cannot book there.");
     }
 
     #[test]

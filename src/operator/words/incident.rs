@@ -183,7 +183,10 @@ mod tests {
                 "Bookings continue. Resolved: Node 1 failed bookings.",
             ),
             (problem(Key::Stopped, Fault::Stopped), "Bookings have resumed."),
-            (problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3 }), "Bookings are no longer failing."),
+            (
+                problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3, is_stop_at_gateway: false }),
+                "Bookings are no longer failing.",
+            ),
             (
                 problem(Key::Offline, Fault::Offline { has_network: true }),
                 "Bookings continue. The site can be reached again.",

@@ -27,8 +27,9 @@ pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
         (_, Some(first)) if is_in_title(status) => after_bookings(status, first),
         (_, Some(_)) if status.bookings == Bookings::Yes => text.bookings_continue.to_owned(),
         (_, Some(_)) => problems().several.to_owned(),
-        (Severity::Ok, None) if status.bookings == Bookings::Yes => text.well.to_owned(),
-        (Severity::Ok, None) => problems().all_answer.to_owned(),
+        (Severity::Ok, None) if status.bookings != Bookings::Yes => problems().all_answer.to_owned(),
+        (Severity::Ok, None) if status.unlisted_in_doubt() > 0 => text.bookings_continue.to_owned(),
+        (Severity::Ok, None) => text.well.to_owned(),
         (_, None) => text.checking.to_owned(),
     }
 }
@@ -365,6 +366,7 @@ mod tests {
     #[test]
     fn a_member_outside_the_list_for_which_no_leader_vouches_is_no_spare() {
         let status = changed(well(2), |status| (status.size, status.unlisted) = (3, 1));
+        assert_eq!(told(&status)[0], "Bookings continue.");
         assert_eq!(
             told(&status)[2],
             "A single failure may now stop bookings. Do not stop nodes 0 and 1. \

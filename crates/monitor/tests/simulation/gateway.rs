@@ -31,7 +31,7 @@ pub struct Gateway {
     pub is_running: bool,
     /// It hears none of the gateways, not even itself.
     pub is_deaf: bool,
-    /// Since when each of the others has not answered.
+    /// Since when each gateway has not answered, or has reached no node while another does.
     lost: BTreeMap<usize, Timestamp>,
     reviewed: Timestamp,
     monitor: Monitor,
@@ -161,9 +161,12 @@ impl Gateway {
             all.iter_mut().for_each(|one| one.nodes[node].is_reached_elsewhere = is_reached && !one.is_deaf);
         }
 
-        let dead: Vec<usize> = all.iter().filter(|one| !one.is_running).map(|one| one.number).collect();
+        let is_blind = |one: &Self| one.nodes.iter().all(|node| node.facts.is_up() == Some(false));
+        let does_any_see = all.iter().any(|one| one.is_running && !is_blind(one));
+        let is_out = |one: &&Self| !one.is_running || (is_blind(one) && does_any_see);
+        let out: Vec<usize> = all.iter().filter(is_out).map(|one| one.number).collect();
         for gateway in all {
-            gateway.lost = dead.iter().map(|other| (*other, gateway.lost.get(other).copied().unwrap_or(now))).collect();
+            gateway.lost = out.iter().map(|other| (*other, gateway.lost.get(other).copied().unwrap_or(now))).collect();
         }
     }
 

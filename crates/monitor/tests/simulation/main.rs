@@ -11,6 +11,7 @@ mod cluster;
 mod courses;
 mod dice;
 mod gateway;
+mod gateways;
 mod ledger;
 mod network;
 mod observer;

@@ -139,13 +139,16 @@ impl Page {
 
     pub fn hear_of_booking_at(&mut self, at: Timestamp) {
         let experience = Experience { succeeded_at: Some(at), ..Experience::default() };
-        self.monitor.handle([Observation::Bookings(experience)], self.now);
-        self.pass(3);
+        self.hear(vec![Observation::Bookings(experience)]);
     }
 
     pub fn hear_of_failures(&mut self, since: Timestamp) {
-        let failures = Some(Failures { since, attempts: 20 });
-        self.monitor.handle([Observation::Bookings(Experience { failures, ..Experience::default() })], self.now);
+        let failures = Some(Failures { since, attempts: 20, is_stop_at_gateway: false });
+        self.hear(vec![Observation::Bookings(Experience { failures, ..Experience::default() })]);
+    }
+
+    pub fn hear(&mut self, observations: Vec<Observation>) {
+        self.monitor.handle(observations, self.now);
         self.pass(3);
     }
 

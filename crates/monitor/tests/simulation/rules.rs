@@ -23,7 +23,7 @@ pub fn problems(page: &Page) -> Vec<Key> {
     page.status().problems.iter().map(|problem| problem.key).collect()
 }
 
-const fn on_bookings(effect: Effect) -> Defect {
+pub const fn on_bookings(effect: Effect) -> Defect {
     Requests(Class::Bookings, effect, 100)
 }
 
@@ -381,34 +381,6 @@ fn a_node_that_has_failed_some_bookings_was_unstable_from_then_on_and_not_only_a
     assert!(unstable.began < repaired_ms);
 }
 
-/// Regression test: no gateway saw both the failure and the success of a booking, and the page said that all was well.
-#[test]
-fn a_node_is_blamed_for_bookings_that_another_has_taken_through_another_gateway() {
-    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
-    page.gateways = (0..3).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
-    page.is_spread = true;
-    page.pass(20);
-    page.cluster.defects.push((0, Requests(Class::Bookings, Effect::Fail, 50)));
-    page.pass(45);
-
-    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
-}
-
-/// Regression test: a machine had lost its private network for an hour, and the list had no incident.
-#[test]
-fn a_node_that_only_the_gateway_on_its_side_of_a_partition_reaches_is_recorded_as_cut_off() {
-    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
-    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
-    page.pass(20);
-    let parted_ms = calendar_ms(page.now);
-    page.cluster.defects = vec![(2, Isolated), (2, HiddenFrom(0)), (0, HiddenFrom(1)), (1, HiddenFrom(1))];
-    page.pass(30);
-
-    let open: Vec<_> = page.history.open().map(|one| (one.kind, one.began.abs_diff(parted_ms) <= 3_000)).collect();
-    assert_eq!(open, [(Kind::CutOff, true)]);
-    assert_eq!(page.gateways[0].status().advice.len(), 1);
-}
-
 #[test]
 fn a_page_that_opens_raises_no_alert_for_a_node_that_has_failed_bookings_before() {
     let mut page = after(40, &[(0, on_bookings(Effect::Fail))]);
@@ -476,40 +448,4 @@ fn a_page_that_can_no_longer_load_the_records_judges_by_itself_which_node_is_slo
     page.cluster.defects.push((1, Late));
     page.pass(30);
     assert_eq!(problems(&page), [Key::Slow(1)]);
-}
-
-/// Returns a page with two gateways, of which the first has seen node 0 fail bookings, and the other has adopted that verdict.
-fn with_adopted_verdict() -> Page {
-    let mut page = after(0, &[]);
-    page.gateways.push(Gateway::start(1, &page.cluster, page.now));
-    page.cluster.defects.push((0, on_bookings(Effect::Fail)));
-    page.pass(40);
-    assert!(page.gateways[1].status().problem(Key::FailingCalls(0)).is_some());
-    page
-}
-
-/// Regression test: the node "failed bookings" for ten minutes, while it took all of them.
-#[test]
-fn a_verdict_ends_with_that_of_its_witness_although_a_gateway_that_has_adopted_it_does_not_hear_that() {
-    let mut page = with_adopted_verdict();
-    page.gateways[1].is_deaf = true;
-    page.pass(20);
-    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
-
-    page.cluster.defects.clear();
-    page.pass(50);
-    assert_eq!(problems(&page), []);
-}
-
-/// Regression test: a gateway came back from its upgrade with the blame of a node that had been repaired meanwhile.
-#[test]
-fn a_gateway_that_restarts_does_not_bring_back_a_verdict_that_it_had_only_adopted() {
-    let mut page = with_adopted_verdict();
-    page.gateways[1].is_running = false;
-    page.cluster.defects.clear();
-    page.pass(50);
-
-    page.gateways.iter_mut().for_each(|gateway| gateway.restart(&page.cluster, page.now));
-    page.pass(5);
-    assert_eq!(page.gateways[1].status().problems, []);
 }

@@ -1,11 +1,95 @@
 //! Bookings that stop or fail at only some of the gateways.
 
+use status_record::Timeline;
+
 use super::*;
+
+/// Returns the record of the gateway `origin`, which has watched all the time.
+fn record(origin: &str, entries: &[Entry], last_booking: Option<u64>) -> Replica {
+    let mut page = Page { last_booking: last_booking.map(|at| at * 1_000), ..page(&[(Watched, 1, NOW)], 0) };
+    page.open.extend(entries.iter().filter(|entry| entry.ended.is_none()).cloned());
+    page.ended.extend(entries.iter().filter(|entry| entry.ended.is_some()).cloned());
+
+    let mut replica = Replica::of_gateway(origin);
+    load(&mut replica, page, NOW, 0);
+    replica
+}
+
+/// Returns an entry in which so many attempts `fail` every second, and bookings succeed in some seconds.
+fn entry((kind, began, ended): Fact, fail: u32, booked: impl IntoIterator<Item = u64>) -> Entry {
+    let booked: Vec<u64> = booked.into_iter().collect();
+    let mut timeline = Timeline::default();
+    for second in began..ended {
+        timeline.note_failures(began * 1_000, second * 1_000, fail);
+        if booked.contains(&second) {
+            timeline.note_booking(began * 1_000, second * 1_000);
+        }
+    }
+
+    let failed = fail * (ended - began) as u32;
+    Entry { timeline: Some(timeline), ..earlier((kind, began, ended), failed, !booked.is_empty()) }
+}
+
+/// Returns an entry of an earlier version, which has no timeline.
+fn earlier((kind, began, ended): Fact, failed: u32, booked: bool) -> Entry {
+    let ended = (ended != NOW).then_some(ended * 1_000);
+    Entry { kind, began: began * 1_000, ended, failed, booked, ..Entry::default() }
+}
+
+/// Makes an entry that of the outage of this gateway.
+fn about(origin: &str, entry: Entry) -> Entry {
+    Entry { gateway: Some(origin.into()), ..entry }
+}
+
+/// Returns the stops and the failing bookings that follow from the records of the travellers' gateway `a` and of another.
+fn stops(of_a: &[Entry], of_other: &[Entry], last_booking: Option<u64>) -> Vec<Fact> {
+    let all = facts(&[&record("a", of_a, None), &record("b", of_other, last_booking)]);
+    all.into_iter().filter(|fact| fact.0.is_of_bookings()).collect()
+}
+
+/// Regression test: travellers reached only the gateway that reached no node, and the list said that bookings had continued.
+#[test]
+fn a_stop_at_one_gateway_is_listed_if_it_has_lasted_twelve_seconds_and_twenty_attempts_have_failed() {
+    for (ended, fail, is_listed) in [(112, 2, true), (111, 9, false), (120, 1, true), (119, 1, false)] {
+        let stop = (Stopped, 100, ended);
+        assert_eq!(stops(&[entry(stop, fail, [])], &[], Some(990)) == [stop], is_listed, "{ended} {fail}");
+    }
+}
+
+/// Regression test: a single booking at another gateway hid a whole stop, or all that followed it.
+#[test]
+fn bookings_at_another_gateway_are_cut_out_of_a_stop_whichever_of_the_two_has_noted_them() {
+    let cases = [
+        (103..104, vec![(104, 160)]),
+        (125..126, vec![(100, 125), (126, 160)]),
+        (140..160, vec![(100, 140)]),
+        (100..160, vec![]),
+    ];
+
+    for (booked, expected) in cases {
+        for kind in [Stopped, FailingBookings] {
+            let expected: Vec<Fact> = expected.iter().map(|&(began, ended)| (kind, began, ended)).collect();
+            let outage = about("a", entry((Gateway, 100, 160), 0, booked.clone()));
+            assert_eq!(stops(&[entry((kind, 100, 160), 5, booked.clone())], &[], None), expected);
+            assert_eq!(stops(&[entry((kind, 100, 160), 5, [])], &[outage], None), expected);
+        }
+    }
+}
+
+#[test]
+fn the_attempts_in_a_part_of_a_stop_are_known_only_if_its_gateway_has_heard_of_the_booking_that_ends_it() {
+    let outage = about("a", entry((Gateway, 100, 160), 0, [130]));
+    for (heard, expected) in [(Some(130), [Some(155), Some(145)]), (None, [None; 2])] {
+        let blind = record("a", &[entry((Stopped, 100, 160), 5, heard)], None);
+        let incidents = history(&[&blind, &record("b", std::slice::from_ref(&outage), None)]).incidents;
+        assert_eq!([0, 1].map(|place| incidents[place].lost_attempts()), expected);
+    }
+}
 
 /// Regression test: "none has succeeded for 28 s" stood above "Last booking: 2 s ago".
 #[test]
-fn bookings_are_not_failing_at_one_gateway_while_they_succeed_at_another_that_it_does_not_hear() {
-    let deaf = gateway(&[(Watched, 1, NOW), (FailingBookings, 900, NOW)]);
+fn a_gateway_that_nobody_knows_to_be_unheard_may_have_taken_bookings_until_its_last_one() {
+    let deaf = record("a", &[entry((FailingBookings, 900, NOW), 1, [])], None);
     let with_booking_at = |second: u64, ahead: u64| {
         let mut other = Replica::default();
         let last_booking = Some((second + ahead) * 1_000);
@@ -18,6 +102,15 @@ fn bookings_are_not_failing_at_one_gateway_while_they_succeed_at_another_that_it
         assert_eq!(with_booking_at(950, ahead), [(FailingBookings, 950, NOW)]);
         assert_eq!(with_booking_at(902, ahead), [(FailingBookings, 900, NOW)]);
     }
+}
+
+#[test]
+fn a_stop_is_not_listed_for_a_time_of_which_the_record_of_another_gateway_has_yet_to_be_loaded() {
+    let mut late = Replica::of_gateway("b");
+    let open = [page(&[(Watched, 1, NOW)], 0).open, vec![about("a", entry((Gateway, 900, NOW), 0, 900..985))]].concat();
+    load(&mut late, Page { open, ..Page::default() }, 985, 0);
+
+    assert_eq!(facts(&[&record("a", &[entry((Stopped, 900, NOW), 5, [])], None), &late]), [(Gateway, 900, NOW)]);
 }
 
 /// Regression test: a stop that had never been was listed once the gateway that knew better had died.
@@ -36,77 +129,31 @@ fn what_a_gateway_has_heard_refuted_is_not_listed_even_without_the_record_of_the
     assert_eq!(facts(&[&blind(same, true), &gateway(&[(Watched, 1, NOW), shorter])]), [shorter]);
 }
 
-/// Regression test: travellers reached only the gateway that reached no node, and the list said that bookings had continued.
-#[test]
-fn a_long_stop_with_many_failed_attempts_is_refuted_only_by_a_booking() {
-    let is_listed = |stop: Fact, failed, booked, last_booking: u64| {
-        let mut blind = page(&[stop, (Watched, 1, NOW)], 0);
-        blind.ended.iter_mut().chain(&mut blind.open).for_each(|entry| entry.failed = failed);
-        let mut other = page(&[(Gateway, stop.1 + 4, stop.2), (Watched, 1, NOW)], 0);
-        other.ended.iter_mut().for_each(|entry| entry.booked = booked);
-        other.last_booking = Some(last_booking * 1_000);
-
-        facts(&[&of_page(blind), &of_page(other)]).contains(&stop)
-    };
-
-    assert!(is_listed((Stopped, 100, 130), 20, false, 990));
-    assert!(is_listed((Stopped, 900, NOW), 20, false, 899));
-    assert!(!is_listed((Stopped, 100, 130), 20, true, 990));
-    assert!(!is_listed((Stopped, 900, NOW), 20, false, 990));
-    assert!(!is_listed((Stopped, 100, 130), 19, false, 990));
-    assert!(!is_listed((Stopped, 100, 111), 20, false, 990));
-}
-
-/// Regression test: a stop of 55 s left the list, and bookings were "100%" available.
-#[test]
-fn a_stop_is_not_refuted_by_the_bookings_that_follow_it_while_the_gateways_are_still_parted() {
-    let is_listed = |booked_after_at_other: Option<u64>| {
-        let mut blind = page(&[(Stopped, 100, 155), (Gateway, 100, 172), (Watched, 1, NOW)], 0);
-        blind.ended[0].failed = 161;
-        blind.ended[1].booked = true;
-        let mut other = page(&[(Gateway, 100, 172), (Watched, 1, NOW)], 0);
-        other.ended[0].booked = booked_after_at_other.is_some();
-        other.ended[0].booked_after_ms = booked_after_at_other;
-
-        facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 155))
-    };
-
-    assert_eq!([None, Some(54_000), Some(30_000)].map(is_listed), [true, true, false]);
-}
-
 /// Regression test: a spare gateway was off, and the bookings before and after a stop hid it.
 #[test]
-fn a_stop_is_not_refuted_by_the_bookings_during_the_longer_outage_of_a_third_gateway() {
-    let mut blind = page(&[(Stopped, 100, 150), (Watched, 1, NOW)], 0);
-    blind.ended[0].failed = 100;
-    let mut other = page(&[(Gateway, 104, 150), (Gateway, 50, 300), (Watched, 1, NOW)], 0);
-    other.ended[1] = Entry { gateway: Some("https://spare".into()), booked: true, ..other.ended[1].clone() };
-
-    assert!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 150)));
-}
-
-#[test]
-fn a_problem_that_was_dated_back_does_not_show_that_nobody_booked() {
-    let mut blind = page(&[(Stopped, 100, 150), (Watched, 1, NOW)], 0);
-    blind.ended[0].failed = 100;
-    let mut other = page(&[(Gateway, 104, 150), (Unstable, 90, 230), (Watched, 1, NOW)], 0);
-    other.ended[0].booked = true;
-
-    assert!(!facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 100, 150)));
+fn a_stop_is_not_refuted_by_the_bookings_during_the_outage_of_a_third_gateway() {
+    let of_spare = about("c", earlier((Gateway, 50, 300), 0, true));
+    assert_eq!(stops(&[entry((Stopped, 100, 150), 2, [])], &[of_spare], None), [(Stopped, 100, 150)]);
 }
 
 /// Regression test: one booking in the first seconds hid that none succeeded for a minute after it.
 #[test]
-fn a_stop_that_has_turned_travellers_away_is_not_refuted_by_the_loss_of_the_nodes_that_began_just_before() {
-    let listed = |booked_after_ms| {
-        let mut blind = page(&[(Down, 100, 155), (Stopped, 104, 155), (Watched, 1, NOW)], 0);
-        blind.ended[0] = Entry { refuted: true, booked: true, booked_after_ms, ..blind.ended[0].clone() };
-        blind.ended[1].failed = 600;
-        facts(&[&of_page(blind), &gateway(&[(Watched, 1, NOW)])])
-    };
+fn a_stop_that_has_turned_travellers_away_is_not_refuted_by_the_loss_of_the_nodes_that_began_with_it() {
+    let loss = Entry { nodes: vec![1], refuted: true, ..earlier((Down, 100, 155), 0, true) };
+    let listed = |stop| stops(&[loss.clone(), stop], &[], None);
 
-    assert_eq!(listed(Some(3_000)), [(Stopped, 104, 155)]);
-    assert_eq!(listed(None), [], "the record of an earlier version reads as before");
+    assert_eq!(listed(entry((Stopped, 100, 155), 9, [103])), [(Stopped, 104, 155)]);
+    assert_eq!(listed(earlier((Stopped, 100, 155), 500, false)), [], "the oldest versions note no bookings in a stop");
+}
+
+#[test]
+fn the_stop_of_an_earlier_version_is_refuted_from_the_first_booking_in_the_outage_of_its_gateway() {
+    let cases = [(false, None, Some(155)), (true, None, None), (true, Some(30_000), Some(130))];
+    for (booked, booked_after_ms, until) in cases {
+        let outage = about("a", Entry { booked_after_ms, ..earlier((Gateway, 100, 172), 0, booked) });
+        let expected = Vec::from_iter(until.map(|until| (Stopped, 100, until)));
+        assert_eq!(stops(&[earlier((Stopped, 100, 155), 161, false)], &[outage], None), expected);
+    }
 }
 
 /// Regression test: "Checking the nodes" stood above "Bookings stopped, ongoing", and there was no alert.
@@ -132,16 +179,13 @@ fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_o
 }
 
 #[test]
-fn a_stop_that_has_begun_anew_is_refuted_by_the_booking_before_it_only_if_its_gateway_has_lost_the_others() {
-    for (of_blind, is_listed) in [(&[][..], true), (&[(Gateway, 135, 170)], false)] {
-        let mut blind = page(&[&[(Stopped, 100, 130), (Stopped, 130, 170), (Watched, 1, NOW)], of_blind].concat(), 0);
-        blind.ended[0].booked = true;
-        blind.ended[1].failed = 20;
-        let mut other = page(&[(Gateway, 104, 170), (Watched, 1, NOW)], 0);
-        other.ended[0].booked = true;
+fn a_stop_that_an_earlier_version_has_begun_anew_is_refuted_by_the_booking_before_it_only_if_it_has_lost_the_others() {
+    let parts = [earlier((Stopped, 100, 130), 5, true), earlier((Stopped, 130, 170), 20, false)];
+    let outage = [about("a", earlier((Gateway, 104, 170), 0, true))];
+    let of_other = about("b", earlier((Gateway, 135, 170), 0, false));
 
-        assert_eq!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 130, 170)), is_listed);
-    }
+    assert_eq!(stops(&parts, &outage, None), [(Stopped, 130, 170)]);
+    assert_eq!(stops(&[&parts[..], &[of_other]].concat(), &outage, None), []);
 }
 
 #[test]
@@ -162,10 +206,6 @@ fn the_attempts_of_a_stop_are_not_known_if_they_have_failed_at_a_gateway_that_wa
 
 #[test]
 fn the_stop_of_a_gateway_that_has_restarted_without_a_network_is_refuted_by_the_bookings_during_its_outage() {
-    let mut blind = page(&[(Stopped, 200, 230), (Watched, 200, NOW)], 0);
-    blind.ended[0].failed = 500;
-    let mut other = page(&[(Gateway, 100, 230), (Watched, 1, NOW)], 0);
-    other.ended[0].booked = true;
-
-    assert_eq!(facts(&[&of_page(blind), &of_page(other)]), [(Gateway, 100, 230)]);
+    let outage = about("a", entry((Gateway, 100, 230), 0, 100..230));
+    assert_eq!(stops(&[entry((Stopped, 200, 230), 20, [])], &[outage], None), []);
 }

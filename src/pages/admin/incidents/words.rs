@@ -58,7 +58,7 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
     }
 }
 
-/// Returns what travellers noticed. A stop of bookings names the nodes that were down, and a maintenance who began it.
+/// Returns what travellers noticed. A stop of bookings names the nodes that were down or its gateway, and a maintenance who began it.
 pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
     let mut parts = Vec::new();
     parts.extend(incident.by.as_ref().map(|by| maintenance().planned_by.fill([by])));
@@ -68,6 +68,7 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
     if incident.kind == Kind::Stopped && !incident.subject.is_empty() {
         parts.push(problems().without_nodes.fill([&names(incident, urls)]));
     }
+    parts.extend(hosts(incident.gateway.as_slice()).map(|host| record().at_gateway.fill([&host])));
     parts.extend(incident.lost_attempts().map(attempts));
 
     let impact = match incident.impact {

@@ -1,0 +1,171 @@
+//! What follows from several gateways that see different things.
+
+use std::collections::BTreeSet;
+
+use failover::Timestamp;
+use monitor::{Key, Remedy};
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use status_record::{History, Kind, Machines, Replica};
+
+use crate::cluster::Defect::*;
+use crate::cluster::{Class, Cluster, Effect};
+use crate::gateway::{Gateway, calendar_ms, keys, origin};
+use crate::page::Page;
+use crate::rules::{after, on_bookings, problems};
+
+/// The record dates a stop within this many seconds, and lists one that is this much longer than the least.
+const INEXACT_BY: u64 = 3;
+const SHORTEST_STOP: u64 = 12;
+
+/// Returns a page whose travellers use the first of two gateways, which has just lost its way to the nodes.
+fn with_blind_gateway(is_deaf: bool) -> Page {
+    let mut page = after(0, &[]);
+    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.pass(20);
+    page.cluster.defects = page.cluster.nodes().map(|node| (node, HiddenFrom(0))).collect();
+    page.gateways[0].is_deaf = is_deaf;
+    page
+}
+
+/// Returns the history of a page that reaches all gateways.
+fn history(page: &Page) -> History {
+    let (keys, now_ms) = (keys(&page.cluster), calendar_ms(page.now));
+    let replica = |(number, gateway): (usize, &Gateway)| {
+        let mut replica = Replica::of_gateway(&origin(number));
+        replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
+        replica
+    };
+    let replicas: Vec<Replica> = page.gateways.iter().enumerate().map(replica).collect();
+    History::of(&Vec::from_iter(&replicas), &Machines { ids: &keys, keys: &[], find_former: &|_| None })
+}
+
+/// Holds the history against the seconds in which somebody has `booked` at the second gateway, until the first sees again.
+fn check_stops(is_deaf: bool, booked: &BTreeSet<u64>, lasts: u64) -> Result<(), TestCaseError> {
+    let mut page = with_blind_gateway(is_deaf);
+    let began_ms = calendar_ms(page.now);
+    let ends: BTreeSet<u64> = booked.range(..lasts).copied().chain([0, lasts]).collect();
+
+    for now in 0..lasts + 20 {
+        if now == lasts {
+            page.cluster.defects.clear();
+        }
+        if now < lasts && booked.contains(&now) {
+            page.gateways[1].book(&page.cluster, 0, page.now);
+        }
+        page.pass(1);
+
+        let history = history(&page);
+        for second in 0..now.min(lasts) {
+            let (Some(from), Some(to)) = (ends.range(..=second).next_back(), ends.range(second + 1..).next()) else {
+                continue;
+            };
+            let (to, at_ms) = (now.min(*to), began_ms + second * 1_000);
+            let is_listed =
+                history.incidents.iter().any(|one| one.kind.is_of_bookings() && one.span().contains(&at_ms));
+            if to - from >= SHORTEST_STOP + 2 * INEXACT_BY && (from + INEXACT_BY..to - INEXACT_BY).contains(&second) {
+                prop_assert!(is_listed, "second {second} is missing at {now} s");
+            }
+            if to - from + INEXACT_BY < SHORTEST_STOP && (INEXACT_BY..lasts - INEXACT_BY).contains(&second) {
+                prop_assert!(!is_listed, "second {second} is invented at {now} s");
+            }
+        }
+    }
+    Ok(())
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 100, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_stop_at_the_gateway_of_the_travellers_is_listed_at_every_second_for_the_times_in_which_nobody_booked_elsewhere(
+        is_deaf: bool,
+        booked in prop::collection::btree_set(0..90_u64, 0..8),
+        lasts in 10..90_u64,
+    ) {
+        check_stops(is_deaf, &booked, lasts)?;
+    }
+}
+
+/// Regression test: one booking from the office gave an all-clear, and the advice was to read the logs of the nodes.
+#[test]
+fn a_stop_goes_on_after_one_booking_at_a_gateway_that_is_not_heard_and_names_the_gateway_of_the_travellers() {
+    let mut travellers = with_blind_gateway(true);
+    travellers.pass(25);
+    travellers.gateways[1].book(&travellers.cluster, 0, travellers.now);
+    travellers.pass(20);
+
+    let history = history(&travellers);
+    let stops = history.incidents.iter().filter(|one| one.kind == Kind::Stopped);
+    let stops: Vec<_> = stops.map(|stop| (stop.is_open(), stop.gateway.clone(), stop.subject.len())).collect();
+    assert_eq!(stops, [(false, Some(origin(0)), 0), (true, Some(origin(0)), 0)]);
+
+    let mut page = after(30, &[]);
+    page.gateways.clear();
+    page.hear(history.observations(&keys(&page.cluster), None, calendar_ms(travellers.now), page.now));
+    assert_eq!((problems(&page), page.status().advice[0].remedy), (vec![Key::FailingBookings], Remedy::RepairLink));
+}
+
+/// Regression test: no gateway saw both the failure and the success of a booking, and the page said that all was well.
+#[test]
+fn a_node_is_blamed_for_bookings_that_another_has_taken_through_another_gateway() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.gateways = (0..3).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.is_spread = true;
+    page.pass(20);
+    page.cluster.defects.push((0, Requests(Class::Bookings, Effect::Fail, 50)));
+    page.pass(45);
+
+    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
+}
+
+/// Regression test: a machine had lost its private network for an hour, and the list had no incident.
+#[test]
+fn a_node_that_only_the_gateway_on_its_side_of_a_partition_reaches_is_recorded_as_cut_off() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.pass(20);
+    let parted_ms = calendar_ms(page.now);
+    page.cluster.defects = vec![(2, Isolated), (2, HiddenFrom(0)), (0, HiddenFrom(1)), (1, HiddenFrom(1))];
+    page.pass(30);
+
+    let open: Vec<_> = page.history.open().map(|one| (one.kind, one.began.abs_diff(parted_ms) <= 3_000)).collect();
+    assert_eq!(open, [(Kind::CutOff, true)]);
+    assert_eq!(page.gateways[0].status().advice.len(), 1);
+}
+
+/// Returns a page with two gateways, of which the first has seen node 0 fail bookings, and the other has adopted that verdict.
+fn with_adopted_verdict() -> Page {
+    let mut page = after(0, &[]);
+    page.gateways.push(Gateway::start(1, &page.cluster, page.now));
+    page.cluster.defects.push((0, on_bookings(Effect::Fail)));
+    page.pass(40);
+    assert!(page.gateways[1].status().problem(Key::FailingCalls(0)).is_some());
+    page
+}
+
+/// Regression test: the node "failed bookings" for ten minutes, while it took all of them.
+#[test]
+fn a_verdict_ends_with_that_of_its_witness_although_a_gateway_that_has_adopted_it_does_not_hear_that() {
+    let mut page = with_adopted_verdict();
+    page.gateways[1].is_deaf = true;
+    page.pass(20);
+    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
+
+    page.cluster.defects.clear();
+    page.pass(50);
+    assert_eq!(problems(&page), []);
+}
+
+/// Regression test: a gateway came back from its upgrade with the blame of a node that had been repaired meanwhile.
+#[test]
+fn a_gateway_that_restarts_does_not_bring_back_a_verdict_that_it_had_only_adopted() {
+    let mut page = with_adopted_verdict();
+    page.gateways[1].is_running = false;
+    page.cluster.defects.clear();
+    page.pass(50);
+
+    page.gateways.iter_mut().for_each(|gateway| gateway.restart(&page.cluster, page.now));
+    page.pass(5);
+    assert_eq!(page.gateways[1].status().problems, []);
+}

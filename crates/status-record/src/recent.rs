@@ -1,0 +1,70 @@
+//! What has lately become of the attempts to book. A problem is found some seconds after it began, and then includes them.
+
+use std::collections::VecDeque;
+
+use crate::Timeline;
+
+/// How many moments with failed attempts are remembered, and how many seconds with bookings.
+const REMEMBERED: usize = 256;
+/// A time that is computed back from the present may be off by this much.
+const INEXACT_BY_MS: u64 = 100;
+
+#[derive(Debug, Default)]
+pub(crate) struct Recent {
+    /// When attempts have failed, and how many.
+    failures: VecDeque<(u64, u32)>,
+    bookings: VecDeque<u64>,
+}
+
+impl Recent {
+    /// Takes how many attempts have `failed` since the last call, and when a booking last succeeded.
+    pub fn note(&mut self, failed: u32, booked_ms: Option<u64>, now_ms: u64) {
+        if failed > 0 {
+            remember(&mut self.failures, (now_ms, failed));
+        }
+        if let Some(at) = booked_ms.filter(|at| self.bookings.back().is_none_or(|last| *at >= last + 1_000)) {
+            remember(&mut self.bookings, at);
+        }
+    }
+
+    /// Moves all times by the correction of a clock.
+    pub fn correct(&mut self, by_ms: i64) {
+        for at in self.failures.iter_mut().map(|(at, _)| at).chain(&mut self.bookings) {
+            *at = at.saturating_add_signed(by_ms);
+        }
+    }
+
+    /// Returns when an attempt last failed.
+    pub fn failed_at(&self) -> Option<u64> {
+        self.failures.back().map(|(at, _)| *at)
+    }
+
+    pub fn failed_since(&self, began: u64) -> u32 {
+        self.failures_since(began).fold(0, |sum, (_, count)| count.saturating_add(sum))
+    }
+
+    /// Returns the timeline of an incident that `began` at this time.
+    pub fn timeline(&self, began: u64) -> Timeline {
+        let mut timeline = Timeline::default();
+        let mut bookings = self.bookings.iter().copied().peekable();
+        for (at, failed) in self.failures_since(began) {
+            while let Some(booked_at) = bookings.next_if(|booked_at| *booked_at < at) {
+                timeline.note_booking(began, booked_at);
+            }
+            timeline.note_failures(began, at.max(began), failed);
+        }
+        bookings.for_each(|at| timeline.note_booking(began, at));
+        timeline
+    }
+
+    fn failures_since(&self, began: u64) -> impl Iterator<Item = (u64, u32)> {
+        self.failures.iter().copied().filter(move |(at, _)| at + INEXACT_BY_MS >= began)
+    }
+}
+
+fn remember<T>(recent: &mut VecDeque<T>, newest: T) {
+    if recent.len() == REMEMBERED {
+        recent.pop_front();
+    }
+    recent.push_back(newest);
+}
