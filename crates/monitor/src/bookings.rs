@@ -11,18 +11,18 @@ use failover::Timestamp;
 
 use crate::observation::finds_no_process;
 use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
-use crate::reads::{FailedReads, Read};
+use crate::reads::{FailedReads, Read, ReadOutcome};
 use crate::streak::Streak;
 use crate::suspect::{Suspect, Unserved};
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
 pub use account::{Account, Standing, Verdict};
 
-/// How many times of success are kept.
-const MOST_SUCCESSES: usize = 256;
+/// How many times are kept at which bookings have had their answers.
+const MOST_ANSWERS: usize = 256;
 /// How many failed and how many served bookings are kept, to find those that were both. Gateways need two seconds to compare them.
 const MOST_BOOKINGS: usize = 4_096;
 
-/// An attempt to book that has ended at a node. One that is refused, as for a taken seat, says nothing and is left out.
+/// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attempt {
     /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
@@ -36,6 +36,8 @@ pub struct Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Succeeded,
+    /// Its seat was taken. That shows no more than that the request was sound, and has had its answer.
+    Taken,
     /// It was answered with a server error.
     Failed,
     /// Its client has left before its time was up. Another node may merely have been asked first, so it is held against none.
@@ -46,6 +48,12 @@ pub enum Outcome {
     Unavailable,
     /// It has had no answer for as long as pages wait.
     Unanswered,
+}
+
+impl Outcome {
+    pub const fn is_failure(self) -> bool {
+        !matches!(self, Self::Succeeded | Self::Taken)
+    }
 }
 
 /// What follows from the attempts.
@@ -88,7 +96,7 @@ pub struct Ledger {
     /// The nodes whose last attempt has failed, whoever was at fault.
     failing: BTreeSet<usize>,
     unserved: VecDeque<Unserved>,
-    /// The latest bookings that have succeeded here, each with its node.
+    /// The latest bookings that have succeeded here or were found taken, each with its node.
     served: VecDeque<(u64, usize)>,
     /// Those of them that other gateways have asked about.
     answers: Vec<(u64, usize)>,
@@ -97,8 +105,9 @@ pub struct Ledger {
     /// How many attempts in a row have failed at all gateways together.
     failed_everywhere: u32,
     reads: FailedReads,
-    /// When bookings have succeeded lately, the oldest first.
-    successes: VecDeque<Timestamp>,
+    /// When bookings have succeeded or were found taken lately, the oldest first.
+    answered: VecDeque<Timestamp>,
+    succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
     /// When bookings were last known to fail at every node.
@@ -127,23 +136,26 @@ impl Ledger {
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);
 
-        for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded) {
+        let with = |outcome| attempts.iter().filter(move |(_, attempt)| attempt.outcome == outcome);
+        for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome.is_failure()) {
             self.fail(*node, *attempt, status, now);
         }
-        for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome == Outcome::Succeeded) {
+        for (node, attempt) in with(Outcome::Taken) {
+            self.serve(*node, attempt.booking, now);
+        }
+        for (node, attempt) in with(Outcome::Succeeded) {
             self.succeed(*node, attempt.booking, now);
         }
     }
 
     /// Takes a read that has ended at a node. Call it before [`Self::count`], which forgets what another problem explains.
-    pub fn count_read(&mut self, node: usize, read: Read, outcome: Outcome, status: &Status, now: Timestamp) {
+    pub fn count_read(&mut self, node: usize, read: Read, outcome: ReadOutcome, status: &Status, now: Timestamp) {
         match outcome {
-            Outcome::Succeeded => self.reads.serve(node, read),
+            ReadOutcome::Served => self.reads.serve(node, read),
+            ReadOutcome::ServedLate => self.reads.serve_late(node, read),
             // An older backend may answer a route that it lacks with 500.
-            Outcome::Failed | Outcome::Unanswered if reports_quorum(node, status) => {
-                self.reads.fail(node, read, outcome, now)
-            }
-            _ => {}
+            _ if !reports_quorum(node, status) => {}
+            ReadOutcome::Failed | ReadOutcome::Unanswered => self.reads.fail(node, read, outcome, now),
         }
     }
 
@@ -173,15 +185,20 @@ impl Ledger {
     }
 
     fn note_success(&mut self, at: Timestamp) {
-        if self.succeeded_at() < Some(at) {
-            remember(&mut self.successes, at, MOST_SUCCESSES);
-        }
+        self.succeeded_at = self.succeeded_at.max(Some(at));
+        self.note_answer(at);
         self.lost_at.take_if(|lost| *lost <= at);
         self.streak.succeed(at);
         self.explained.succeed(at);
     }
 
-    /// Returns the node at which a recent booking has succeeded through this gateway.
+    fn note_answer(&mut self, at: Timestamp) {
+        if self.answered.back() < Some(&at) {
+            remember(&mut self.answered, at, MOST_ANSWERS);
+        }
+    }
+
+    /// Returns the node that has served a recent booking through this gateway.
     fn served_by(&self, booking: u64) -> Option<usize> {
         self.served.iter().rfind(|(served, _)| *served == booking).map(|(_, node)| *node)
     }
@@ -190,6 +207,10 @@ impl Ledger {
     fn hear_of_served(&mut self, booking: u64, node: usize) {
         self.unserved.retain(|failed| {
             let is_served = failed.booking == booking;
+            if is_served {
+                // Its seat may have been taken, and then no success follows that would end the streak.
+                self.streak.excuse();
+            }
             // An attempt that was lost to an outage may end long after that.
             if is_served && failed.node != node && failed.began > self.outage_at {
                 self.suspects.entry(failed.node).or_default().contrast(failed);
@@ -203,7 +224,7 @@ impl Ledger {
         let were_blamed: Vec<usize> = self.blamed().collect();
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
-        let succeeded_at = self.succeeded_at();
+        let succeeded_at = self.succeeded_at;
         let mut failing_nodes: BTreeMap<_, _> =
             self.reads.nodes().map(|node| (node, Failing::CallsOfGateway)).collect();
         let mut unstable_nodes = BTreeMap::new();
@@ -239,10 +260,6 @@ impl Ledger {
         self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()).map(|(node, _)| *node)
     }
 
-    fn succeeded_at(&self) -> Option<Timestamp> {
-        self.successes.back().copied()
-    }
-
     /// Attempts fail before their cause is found. This forgets those that a stop, an election or another problem explains.
     fn excuse(&mut self, status: &Status, now: Timestamp) {
         if status.is_stopped() {
@@ -276,19 +293,16 @@ impl Ledger {
         }
 
         let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
-        let explanation = explanation(attempt.outcome, node, status);
-        let streak = match explanation {
-            Explanation::Absence => return,
-            Explanation::Stop => &mut self.explained,
+        // An attempt that hangs ends long after its booking may have succeeded at another node.
+        let is_in_a_row = self.succeeded_at <= Some(attempt.began);
+        let streak = match explanation(attempt.outcome, node, status) {
+            Explanation::Stop if is_in_a_row => return self.explained.fail(attempt, now),
+            Explanation::Stop | Explanation::Absence => return,
             Explanation::FailingCalls if !is_blamed => &mut self.explained,
             Explanation::FailingCalls | Explanation::None => &mut self.streak,
         };
-        // An attempt that hangs ends long after its booking may have succeeded at another node.
-        if self.successes.back() <= Some(&attempt.began) {
+        if is_in_a_row {
             streak.fail(attempt, now);
-        }
-        if matches!(explanation, Explanation::Stop) {
-            return;
         }
 
         self.failing.insert(node);
@@ -299,7 +313,7 @@ impl Ledger {
         self.suspects.entry(node).or_default().fail(attempt, now);
 
         if let Some(booking) = attempt.booking {
-            let follows = self.successes.iter().copied().rfind(|at| *at <= attempt.began);
+            let follows = self.answered.iter().copied().rfind(|at| *at <= attempt.began);
             remember(
                 &mut self.unserved,
                 Unserved { booking, node, began: attempt.began, follows, at: now },
@@ -322,6 +336,12 @@ impl Ledger {
         if let Some(suspect) = self.suspects.get_mut(&node) {
             suspect.serve(now);
         }
+        self.serve(node, booking, now);
+    }
+
+    /// Records that a node has given a booking its answer, which is a contrast to the nodes that have failed it.
+    fn serve(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
+        self.note_answer(now);
 
         // If this node had failed it too, the time has made the difference, and not the node.
         let has_failed =
@@ -369,7 +389,7 @@ fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
 /// Returns whether a failed attempt may be held against its node.
 fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
     match outcome {
-        Outcome::Succeeded | Outcome::Blocked | Outcome::Abandoned => false,
+        Outcome::Succeeded | Outcome::Taken | Outcome::Blocked | Outcome::Abandoned => false,
         Outcome::Unavailable => status.leading() == Some(node),
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
         Outcome::Failed | Outcome::Unanswered => {

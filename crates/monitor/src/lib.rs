@@ -73,7 +73,7 @@ pub use policy::{
     USUAL_TEST_INTERVAL, outdated_after,
 };
 pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
-pub use reads::Read;
+pub use reads::{Read, ReadOutcome};
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test, text};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use failover::Timestamp;
 
-use crate::Outcome;
 use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER, TELLING_ATTEMPTS};
 
 /// What a traveller has to load in order to book. A node may serve the one and fail the other.
@@ -12,6 +11,15 @@ use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER, TELLING_ATTEMPT
 pub enum Read {
     Departures,
     Seats,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReadOutcome {
+    Served,
+    /// It has taken longer than a gateway waits for one that its client has left.
+    ServedLate,
+    Failed,
+    Unanswered,
 }
 
 /// The reads that each node has failed since it last served one of their kind.
@@ -27,10 +35,10 @@ struct InARow {
 }
 
 impl FailedReads {
-    pub fn fail(&mut self, node: usize, read: Read, outcome: Outcome, now: Timestamp) {
+    pub fn fail(&mut self, node: usize, read: Read, outcome: ReadOutcome, now: Timestamp) {
         let failures = self.0.entry((node, read)).or_insert(InARow { count: 0, unanswered: 0, first: now, last: now });
         failures.count = failures.count.saturating_add(1);
-        failures.unanswered = failures.unanswered.saturating_add(u32::from(outcome == Outcome::Unanswered));
+        failures.unanswered = failures.unanswered.saturating_add(u32::from(outcome == ReadOutcome::Unanswered));
         failures.last = now;
     }
 
@@ -44,6 +52,12 @@ impl FailedReads {
 
     pub fn serve(&mut self, node: usize, read: Read) {
         self.0.remove(&(node, read));
+    }
+
+    /// The other nodes may be no slower than this one, and only have been left sooner.
+    pub fn serve_late(&mut self, node: usize, read: Read) {
+        self.serve(node, read);
+        self.0.retain(|(_, kind), failures| *kind != read || failures.unanswered < failures.count);
     }
 
     /// Forgets the failures of each node that `begins_anew`, and old ones, because pages may not return to a node that has failed.

@@ -10,8 +10,9 @@ use std::time::{Duration, Instant};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, Response, StatusCode};
-use monitor::{ANSWERS_WITHIN, Outcome, Read};
+use monitor::{ANSWERS_WITHIN, Outcome, Read, ReadOutcome};
 use ring::digest::{Context, SHA256};
+use serde_json::Value;
 
 use crate::{clock, headers, locked};
 pub use reading::Reading;
@@ -44,9 +45,9 @@ impl AddAssign for Attempts {
 #[derive(Default)]
 pub struct Tally {
     pub counts: Attempts,
-    /// The first of those that were not refused.
+    /// The first of those that say something about their node.
     pub attempts: Vec<monitor::Attempt>,
-    pub reads: Vec<(Read, Outcome)>,
+    pub reads: Vec<(Read, ReadOutcome)>,
 }
 
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
@@ -72,7 +73,7 @@ struct Identity {
 #[derive(Clone, Copy)]
 enum End {
     Open,
-    /// The backend has refused it, which says nothing about the cluster.
+    /// The backend has refused it in a way that says nothing about the cluster.
     Refused,
     With(Outcome),
 }
@@ -101,8 +102,8 @@ impl Attempt {
         self.identity.is_some_and(|identity| identity.booking.is_some())
     }
 
-    pub fn end<Body>(mut self, response: &Response<Body>) {
-        self.end = End::of(response.status(), headers::media_type(response.headers()));
+    pub fn end<Body>(mut self, response: &Response<Body>, body: &[u8]) {
+        self.end = End::of(response.status(), headers::media_type(response.headers()), body);
     }
 }
 
@@ -122,7 +123,7 @@ impl Identity {
 
 impl End {
     /// A backend answers in JSON, and some explain a mistake in plain text. A web page is that of a proxy or a firewall.
-    fn of(status: StatusCode, media_type: &str) -> Self {
+    fn of(status: StatusCode, media_type: &str, body: &[u8]) -> Self {
         let is_page = media_type.eq_ignore_ascii_case("text/html");
         Self::With(match status.as_u16() {
             200..300 if !is_page => Outcome::Succeeded,
@@ -130,6 +131,10 @@ impl End {
             300..400 | 503 => Outcome::Unavailable,
             429 => Outcome::Blocked,
             400..500 if is_page => Outcome::Blocked,
+            // Another 409 may say that an earlier attempt is still running.
+            409 if serde_json::from_slice(body).is_ok_and(|body: Value| body["error"] == "seat_taken") => {
+                Outcome::Taken
+            }
             403..=405 if media_type.eq_ignore_ascii_case("text/plain") => Outcome::Blocked,
             400..500 => return Self::Refused,
             504 => Outcome::Unanswered,
@@ -151,14 +156,16 @@ impl Drop for Attempt {
             End::Open => Outcome::Unanswered,
         };
 
-        let has_succeeded = outcome == Outcome::Succeeded;
-        tally.counts += Attempts { succeeded: has_succeeded.into(), refused: 0, failed: (!has_succeeded).into() };
+        tally.counts += Attempts {
+            succeeded: (outcome == Outcome::Succeeded).into(),
+            refused: (outcome == Outcome::Taken).into(),
+            failed: outcome.is_failure().into(),
+        };
         if let Some(Identity { booking, caller, order }) = self.identity.filter(|_| tally.attempts.len() < MOST_KEPT) {
             let began = clock::now().saturating_sub(waited);
             // What one caller brings about by itself counts as one order, whichever seats it wants.
             let order = caller.filter(|_| matches!(outcome, Outcome::Blocked | Outcome::Abandoned)).unwrap_or(order);
-            // A node that has barely served a booking in time is no contrast to one that has not.
-            let booking = booking.filter(|_| !has_succeeded || waited < patience * 3 / 4);
+            let booking = booking.filter(|_| outcome.is_failure() || waited < barely_in_time(self.page_timeout));
             tally.attempts.push(monitor::Attempt { booking, order, began, outcome });
         }
     }
@@ -185,6 +192,11 @@ pub fn time_limit(page_timeout: Duration) -> Duration {
 /// Returns for how long a page is seen to wait for that. It starts its timer before its request arrives here.
 pub fn patience(page_timeout: Duration) -> Duration {
     time_limit(page_timeout) * 4 / 5
+}
+
+/// Returns from which time on a node that serves a booking is no contrast to one that has not served it in time.
+fn barely_in_time(page_timeout: Duration) -> Duration {
+    time_limit(page_timeout) * 3 / 5
 }
 
 #[cfg(test)]
@@ -232,7 +244,7 @@ mod tests {
         let tally = Arc::default();
         for status in statuses {
             if let Some(attempt) = begin(&head, call, b"", &tally) {
-                attempt.end(&answer(*status, "application/json"));
+                attempt.end(&answer(*status, "application/json"), b"");
             }
         }
         taken(&tally).counts
@@ -251,7 +263,7 @@ mod tests {
         for number in 0..=MOST_KEPT {
             let attempt = attempt();
             assert_eq!(attempt.has_key(), number < MOST_KEPT);
-            attempt.end(&answer(201, "application/json"));
+            attempt.end(&answer(201, "application/json"), b"");
         }
 
         let Tally { counts, attempts, .. } = taken(&tally);
@@ -271,7 +283,7 @@ mod tests {
         let has_failed = |(status, media_type): (u16, &str)| {
             let tally = Arc::default();
             let attempt = begin(&head(Method::POST, None), "/reservations/", b"", &tally);
-            attempt.unwrap().end(&answer(status, media_type));
+            attempt.unwrap().end(&answer(status, media_type), b"");
             taken(&tally).counts.failed == 1
         };
 
@@ -304,7 +316,7 @@ mod tests {
             let tally = Arc::default();
             let mut attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally).unwrap();
             attempt.began -= Duration::from_millis(waited_ms);
-            attempt.end(&answer(201, "application/json"));
+            attempt.end(&answer(201, "application/json"), b"");
             assert_eq!(taken(&tally).attempts[0].booking.is_some(), is_compared);
         }
     }
@@ -328,7 +340,7 @@ mod tests {
             let mut head = head(Method::POST, None);
             head.headers.insert(AUTHORIZATION, "Bearer one".parse().unwrap());
             for seat in [b"1", b"2"] {
-                begin(&head, "/reservations/", seat, &tally).unwrap().end(&answer(status, ""));
+                begin(&head, "/reservations/", seat, &tally).unwrap().end(&answer(status, ""), b"");
             }
 
             let attempts = taken(&tally).attempts;
@@ -353,7 +365,7 @@ mod tests {
         let tally = Arc::default();
         for status in [201, 409, 429, 500, 502, 503, 504] {
             let attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
-            attempt.unwrap().end(&answer(status, "application/json"));
+            attempt.unwrap().end(&answer(status, "application/json"), b"");
         }
 
         let attempts = taken(&tally).attempts;
@@ -370,6 +382,18 @@ mod tests {
             ]
         );
         assert!(attempts.iter().all(|attempt| attempt.booking.is_some()));
+    }
+
+    #[test]
+    fn a_conflict_is_an_answer_only_if_it_says_that_the_seat_is_taken() {
+        let tally = Arc::default();
+        for body in [r#"{"error":"seat_taken"}"#, r#"{"error":"key_in_progress"}"#, "[]", "seat_taken"] {
+            let attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
+            attempt.unwrap().end(&answer(409, "application/json"), body.as_bytes());
+        }
+
+        let Tally { counts, attempts, .. } = taken(&tally);
+        assert_eq!((counts.refused, attempts.len(), attempts[0].outcome), (4, 1, Outcome::Taken));
     }
 
     #[test]

@@ -171,18 +171,21 @@ impl Gateway {
             reading: Reading::begin(&head, call, &node.attempts, self.page_timeout),
         };
         let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
+        let mut whole = Bytes::new();
         if watch.attempt.is_some()
             && let Ok(begun) = &mut response
-            && let Err(failure) = await_whole(begun.body_mut()).await
         {
-            response = Err(failure);
+            match await_whole(begun.body_mut()).await {
+                Ok(body) => whole = body,
+                Err(failure) => response = Err(failure),
+            }
         }
 
         let mut response = response.unwrap_or_else(Failure::response);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
-        watch.end(&response);
+        watch.end(&response, &whole);
         response
     }
 
@@ -331,10 +334,10 @@ impl Gateway {
     }
 }
 
-/// Waits for the end of a response. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
+/// Waits for the end of a body, and returns a copy. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
 ///
 /// With `axum::body::to_bytes`, a booking takes 1 to 4% more processor time.
-async fn await_whole(body: &mut Body) -> Result<(), Failure> {
+async fn await_whole(body: &mut Body) -> Result<Bytes, Failure> {
     let broken = || Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() };
     let mut whole = Vec::new();
     while !body.is_end_stream()
@@ -346,8 +349,9 @@ async fn await_whole(body: &mut Body) -> Result<(), Failure> {
         }
     }
 
-    *body = Body::from(whole);
-    Ok(())
+    let whole = Bytes::from(whole);
+    *body = Body::from(whole.clone());
+    Ok(whole)
 }
 
 /// Splits a target that has lost its prefix, such as `1/api/health`, into the position and the rest.

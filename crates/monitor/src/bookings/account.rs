@@ -24,7 +24,7 @@ pub struct Account {
     pub failing_since: Option<Timestamp>,
     /// The latest bookings that have failed there.
     pub unserved: Vec<u64>,
-    /// Those that have failed at another gateway and succeeded there, each with its node.
+    /// Those that have failed at another gateway and were served there, each with its node.
     pub served: Vec<(u64, usize)>,
     pub verdicts: BTreeMap<usize, Verdict>,
 }
@@ -73,7 +73,7 @@ impl Ledger {
         if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
             self.hear_of_success(at);
         }
-        let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at()));
+        let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at));
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
 
         for account in accounts {

@@ -1,28 +1,28 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, HealthReport, Timestamp};
-use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome, Read, Standing, Status, Verdict};
+use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::observer::Observer;
 use crate::page::Page;
 use crate::rules::after;
 
-const fn second(second: u64) -> Timestamp {
+pub const fn second(second: u64) -> Timestamp {
     Timestamp::from_millis((10 + second) * 1_000)
 }
 
 /// Returns an attempt of the booking that is made in this second.
-const fn keyed(at: u64, outcome: Outcome) -> Attempt {
+pub const fn keyed(at: u64, outcome: Outcome) -> Attempt {
     Attempt { booking: Some(at), order: at, began: second(at), outcome }
 }
 
-const fn keyless(at: u64, outcome: Outcome) -> Attempt {
+pub const fn keyless(at: u64, outcome: Outcome) -> Attempt {
     Attempt { booking: None, ..keyed(at, outcome) }
 }
 
 /// Returns the ledger after so many attempts without a key have failed at a node in each of the first seconds.
-fn failing(page: &Page, node: usize, seconds: u64, attempts: usize) -> Ledger {
+pub fn failing(page: &Page, node: usize, seconds: u64, attempts: usize) -> Ledger {
     let mut ledger = Ledger::default();
     ledger.count(&[], page.status(), Timestamp::ZERO);
     for at in 1..=seconds {
@@ -32,7 +32,7 @@ fn failing(page: &Page, node: usize, seconds: u64, attempts: usize) -> Ledger {
 }
 
 /// Ends these attempts of the booking that `began` in one second, and returns the nodes that are blamed.
-fn blamed_after(
+pub fn blamed_after(
     ledger: &mut Ledger,
     page: &Page,
     (began, ended): (u64, u64),
@@ -241,33 +241,6 @@ fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_n
     }
 }
 
-/// Regression test: "Everything is working" while no traveller could load the seats, and so none tried to book.
-#[test]
-fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_longer_asked() {
-    let page = after(30, &[(2, Killed)]);
-    let mut ledger = Ledger::default();
-    let mut blamed_after = |at, reads: &[(usize, Read, Outcome)]| {
-        for &(node, read, outcome) in reads {
-            ledger.count_read(node, read, outcome, page.status(), second(at));
-        }
-        ledger.count(&[], page.status(), second(at));
-        Vec::from_iter(ledger.review(second(at)).failing_nodes.into_keys())
-    };
-    let reads = [
-        (0, Read::Seats, Outcome::Failed),
-        (0, Read::Departures, Outcome::Succeeded),
-        (1, Read::Departures, Outcome::Unanswered),
-        (2, Read::Seats, Outcome::Failed),
-    ];
-
-    for at in 1..20 {
-        assert_eq!(blamed_after(at, &reads), if at <= 5 { vec![] } else { vec![1] }, "timeouts tell sooner");
-    }
-    assert_eq!(blamed_after(20, &reads), [0, 1]);
-    assert_eq!(blamed_after(79, &[(0, Read::Seats, Outcome::Succeeded)]), [1]);
-    assert!(blamed_after(80, &[]).is_empty());
-}
-
 #[test]
 fn timeouts_at_a_silent_node_are_failing_bookings_only_if_no_report_says_that_others_can_book() {
     for is_terse in [true, false] {
@@ -329,101 +302,6 @@ fn attempts_fail_for_want_of_nodes_while_only_one_of_another_cluster_answers() {
     assert_eq!(ledger.account().failed_in_a_row, 1);
 }
 
-/// Returns the account of a gateway that has come to a verdict on node 0 in this second.
-fn judging(standing: Standing, at: u64) -> [Account; 1] {
-    [Account { verdicts: [(0, Verdict { standing, at: second(at) })].into(), ..Account::default() }]
-}
-
-/// Regression test: "Resolved" followed the death of the gateway that had seen the node fail.
-#[test]
-fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_and_not_failed_for_a_minute() {
-    let page = after(0, &[]);
-    let mut ledger = Ledger::default();
-    ledger.hear(&judging(Standing::Blamed, 0), page.status());
-
-    assert_eq!(blamed_after(&mut ledger, &page, (59, 59), &[(0, Outcome::Succeeded); 20]), [0]);
-    assert_eq!(blamed_after(&mut ledger, &page, (60, 60), &[]), [0; 0]);
-
-    ledger.hear(&judging(Standing::Blamed, 0), page.status());
-    assert_eq!(ledger.account().verdicts, judging(Standing::Cleared, 60)[0].verdicts);
-}
-
-#[test]
-fn the_blame_of_an_earlier_run_is_not_passed_on_and_yields_to_any_verdict() {
-    for (standing, now, blamed) in [
-        (Standing::Cleared, 20, 0),
-        (Standing::Restarted, 20, 0),
-        (Standing::Blamed, 599, 1),
-        (Standing::Blamed, 600, 0),
-    ] {
-        let mut ledger = Ledger::default();
-        ledger.resume_blame(0, second(10));
-        assert_eq!((ledger.review(second(15)).failing_nodes.len(), ledger.account().verdicts.len()), (1, 0));
-
-        ledger.hear(&judging(standing, 0), &Status::default());
-        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "{standing:?} at {now} s");
-    }
-}
-
-#[test]
-fn the_blame_of_an_earlier_run_stays_its_own_when_another_gateway_repeats_it() {
-    let (mut witness, mut other) = (Ledger::default(), Ledger::default());
-    witness.resume_blame(0, second(10));
-    for (ledger, is_own) in [(&mut witness, true), (&mut other, false)] {
-        ledger.hear(&judging(Standing::Blamed, 0), &Status::default());
-        assert_eq!(ledger.review(second(15)).blamed_here.contains(&0), is_own);
-    }
-}
-
-#[test]
-fn a_gateway_that_has_seen_a_node_fail_believes_another_that_it_serves_but_not_that_it_was_restarted() {
-    let page = after(0, &[]);
-    for (standing, at, blamed) in [(Standing::Cleared, 19, 1), (Standing::Cleared, 21, 0), (Standing::Restarted, 21, 1)]
-    {
-        let mut ledger = failing(&page, 0, 20, 2);
-        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
-
-        ledger.hear(&judging(standing, at), page.status());
-        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{standing:?} at {at} s");
-    }
-}
-
-#[test]
-fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
-    let (well, missing) = (after(0, &[]), after(30, &[(0, Killed)]));
-    let mut ledger = Ledger::default();
-    ledger.hear(&judging(Standing::Blamed, 0), well.status());
-
-    for at in [5, 10] {
-        ledger.hear(&judging(Standing::Blamed, at), missing.status());
-        assert_eq!(blamed_after(&mut ledger, &missing, (at, at), &[]), [0; 0]);
-    }
-    assert_eq!(ledger.account().verdicts, judging(Standing::Restarted, 5)[0].verdicts);
-}
-
-/// Regression test: a gateway that heard no other kept all of them from believing in any success.
-#[test]
-fn the_failures_at_all_gateways_add_up_unless_one_has_missed_a_success() {
-    let page = after(0, &[]);
-    for (since, are_failing) in [(second(1), true), (Timestamp::ZERO, false)] {
-        let mut ledger = failing(&page, 0, 7, 1);
-        let failing_since = Some(since);
-        let other = Account { failed_in_a_row: 14, failing_since, ..Account::default() };
-        ledger.hear(&[Account { succeeded_at: Some(second(0)), ..ledger.account() }, other], page.status());
-
-        assert_eq!(ledger.review(second(8)).failures.is_some(), are_failing);
-    }
-}
-
-#[test]
-fn a_failure_of_all_nodes_leaves_none_blamed_when_one_serves_again_through_another_gateway() {
-    let mut ledger = failing(&after(0, &[]), 1, 20, 2);
-    assert!(ledger.review(second(20)).failures.is_some());
-
-    ledger.hear_of_success(second(21));
-    assert_eq!(ledger.review(second(21)).failing_nodes, [].into());
-}
-
 #[test]
 fn a_node_that_has_failed_all_bookings_is_blamed_for_ten_minutes_after_the_last() {
     let page = after(0, &[]);
@@ -444,39 +322,6 @@ fn a_node_is_blamed_for_attempts_that_are_given_up_after_another_has_served_thei
 }
 
 #[test]
-fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gateways_have_answered() {
-    let page = after(0, &[]);
-    let mut ledger = failing(&page, 0, 0, 0);
-    for at in 1..=20 {
-        ledger.hear(&[Account { served: vec![(at - 1, 0)], ..Account::default() }], page.status());
-        let attempts = [vec![(1, keyed(at, Outcome::Failed))], vec![(1, keyless(at, Outcome::Succeeded)); 20]];
-        ledger.count(&attempts.concat(), page.status(), second(at));
-
-        assert_eq!(ledger.review(second(at)).failing_nodes.len(), usize::from(at > 6), "at {at} s");
-    }
-}
-
-#[test]
-fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_while_it_was_away() {
-    for (succeeded, are_failing) in [(9, true), (11, false)] {
-        let mut ledger = Ledger::default();
-        ledger.resume_failures(second(10));
-        ledger.hear_of_success(second(succeeded));
-        assert_eq!(ledger.review(second(50)).failures.is_some(), are_failing);
-    }
-}
-
-#[test]
-fn a_node_that_fails_reads_does_not_recover_through_a_stop() {
-    let (well, stopped) = (after(0, &[]), after(30, &[(1, Killed), (2, Killed)]));
-    let mut ledger = Ledger::default();
-    for at in 1..=20 {
-        ledger.count_read(0, Read::Seats, Outcome::Failed, well.status(), second(at));
-    }
-    assert_eq!(blamed_after(&mut ledger, &stopped, (21, 21), &[]), [0]);
-}
-
-#[test]
 fn the_leader_is_not_blamed_when_a_follower_is_the_first_to_serve_after_all_have_answered_503() {
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 0, 0);
@@ -484,19 +329,6 @@ fn the_leader_is_not_blamed_when_a_follower_is_the_first_to_serve_after_all_have
         blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Unavailable), (1, Outcome::Unavailable)]);
     }
     assert_eq!(blamed_after(&mut ledger, &page, (26, 26), &[(1, Outcome::Succeeded)]), [0; 0]);
-}
-
-#[test]
-fn a_node_that_failed_reads_before_a_restart_of_the_gateway_is_blamed_until_it_has_served_both_kinds() {
-    let page = after(0, &[]);
-    let mut ledger = Ledger::default();
-    ledger.resume_failed_reads(1, second(0));
-
-    let blamed = [Read::Departures, Read::Seats].map(|read| {
-        ledger.count_read(1, read, Outcome::Succeeded, page.status(), second(5));
-        blamed_after(&mut ledger, &page, (5, 5), &[]).len()
-    });
-    assert_eq!(blamed, [1, 0]);
 }
 
 /// Regression test: one departure failed at every node, and the one that got only the repetitions was blamed.
@@ -508,4 +340,29 @@ fn a_node_is_not_blamed_for_bookings_with_keys_that_no_other_node_has_served() {
         ledger.hear_of_success(second(at));
         assert_eq!(blamed_after(&mut ledger, &page, (at, at), &[(1, Outcome::Failed)]), [0; 0], "at {at} s");
     }
+}
+
+/// Regression test: the seats were sold out, one node failed bookings, and the page said that nobody could book.
+#[test]
+fn a_booking_that_one_node_fails_and_another_finds_taken_is_held_against_that_node_and_has_not_failed() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let mut blamed = Vec::new();
+    for at in 1..60 {
+        blamed = blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Failed), (1, Outcome::Taken)]);
+    }
+
+    let experience = ledger.review(second(60));
+    assert_eq!((blamed, experience.failures, experience.succeeded_at), (vec![0], None, None));
+}
+
+#[test]
+fn taken_seats_do_not_hide_that_all_other_bookings_fail() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..30 {
+        let attempts = [(0, keyed(at, Outcome::Failed)), (1, keyed(100 + at, Outcome::Taken))];
+        ledger.count(&attempts, page.status(), second(at));
+    }
+    assert!(ledger.review(second(30)).failures.is_some());
 }

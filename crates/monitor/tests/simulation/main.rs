@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod accounts;
 mod advice;
 mod alerts;
 mod appearances;
@@ -17,6 +18,7 @@ mod network;
 mod observer;
 mod page;
 mod properties;
+mod reads;
 mod reports;
 mod rules;
 mod schedule;

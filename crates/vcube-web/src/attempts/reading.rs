@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
-use monitor::{Outcome, Read};
+use monitor::{Read, ReadOutcome};
 
-use super::{MOST_KEPT, Tally, patience};
+use super::{MOST_KEPT, Tally, patience, time_limit};
 use crate::{headers, locked};
 
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
@@ -17,10 +17,12 @@ pub struct Reading {
     read: Read,
     /// A client that leaves sooner may have been served by another node.
     patience: Duration,
+    /// When the gateway would cease to wait if its client had left.
+    due: Instant,
     /// Since when it waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
     /// `None` for a response that says nothing about the node.
-    outcome: Option<Outcome>,
+    outcome: Option<ReadOutcome>,
 }
 
 impl Reading {
@@ -39,19 +41,21 @@ impl Reading {
             return None;
         }
 
-        let (patience, waits_since) = (patience(page_timeout), Some(Instant::now()));
-        Some(Self { tally: tally.clone(), read, patience, waits_since, outcome: None })
+        let now = Instant::now();
+        let (patience, due) = (patience(page_timeout), now + time_limit(page_timeout));
+        Some(Self { tally: tally.clone(), read, patience, due, waits_since: Some(now), outcome: None })
     }
 
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         self.waits_since = None;
         self.outcome = match status.as_u16() {
-            200..300 if headers::media_type(headers).eq_ignore_ascii_case("text/html") => Some(Outcome::Failed),
-            200..300 | 304 => Some(Outcome::Succeeded),
+            200..300 if headers::media_type(headers).eq_ignore_ascii_case("text/html") => Some(ReadOutcome::Failed),
+            200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
+            200..300 | 304 => Some(ReadOutcome::Served),
             // A client can bring these about, by what it sends or by using up its connections.
             501 | 503 => None,
-            500.. => Some(Outcome::Failed),
+            500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
     }
@@ -60,7 +64,7 @@ impl Reading {
     pub fn follow<Data, Error>(&mut self, part: &Poll<Option<Result<Data, Error>>>) {
         self.waits_since = part.is_pending().then(|| self.waits_since.unwrap_or_else(Instant::now));
         if matches!(part, Poll::Ready(Some(Err(_)))) {
-            self.outcome = Some(Outcome::Failed);
+            self.outcome = Some(ReadOutcome::Failed);
         }
     }
 }
@@ -68,7 +72,7 @@ impl Reading {
 impl Drop for Reading {
     fn drop(&mut self) {
         let outcome = match self.waits_since {
-            Some(since) => (since.elapsed() >= self.patience).then_some(Outcome::Unanswered),
+            Some(since) => (since.elapsed() >= self.patience).then_some(ReadOutcome::Unanswered),
             None => self.outcome,
         };
 
@@ -105,12 +109,17 @@ mod tests {
         }
         drop(read(""));
         read("").unwrap().patience = Duration::ZERO;
+        let mut late = read("").unwrap();
+        late.due -= 2 * ANSWERS_WITHIN;
+        late.hear(StatusCode::OK, &HeaderMap::new());
+        drop(late);
 
         let expected = [
-            (Read::Departures, Outcome::Succeeded),
-            (Read::Seats, Outcome::Failed),
-            (Read::Departures, Outcome::Failed),
-            (Read::Departures, Outcome::Unanswered),
+            (Read::Departures, ReadOutcome::Served),
+            (Read::Seats, ReadOutcome::Failed),
+            (Read::Departures, ReadOutcome::Failed),
+            (Read::Departures, ReadOutcome::Unanswered),
+            (Read::Departures, ReadOutcome::ServedLate),
         ];
         assert_eq!(locked(&tally).reads, expected);
     }
@@ -126,9 +135,9 @@ mod tests {
             }))
         };
         let cases = [
-            (Router::new().fallback(Json([1])), Outcome::Succeeded),
-            (Router::new().fallback(Html("Welcome")), Outcome::Failed),
-            (Router::new().fallback(breaking), Outcome::Failed),
+            (Router::new().fallback(Json([1])), ReadOutcome::Served),
+            (Router::new().fallback(Html("Welcome")), ReadOutcome::Failed),
+            (Router::new().fallback(breaking), ReadOutcome::Failed),
         ];
 
         for (node, outcome) in cases {

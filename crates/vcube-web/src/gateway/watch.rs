@@ -43,9 +43,10 @@ impl Watch {
         result
     }
 
-    pub fn end<Body>(self, response: &Response<Body>) {
+    /// Takes the response, and its `body` if that has been waited for.
+    pub fn end<Body>(self, response: &Response<Body>, body: &[u8]) {
         if let Some(attempt) = self.attempt {
-            attempt.end(response);
+            attempt.end(response, body);
         }
         if let Some(mut reading) = self.reading {
             reading.hear(response.status(), response.headers());
@@ -75,8 +76,8 @@ impl Drop for Waiting<'_> {
         let watch = std::mem::take(self.watch);
         runtime.spawn(async move {
             match timeout_at(due, answer).await {
-                Ok(Ok(response)) => watch.end(&response),
-                Ok(Err(failure)) => watch.end(&failure.response()),
+                Ok(Ok(response)) => watch.end(&response, &[]),
+                Ok(Err(failure)) => watch.end(&failure.response(), &[]),
                 Err(_) => drop(watch),
             }
             drop(turn);
@@ -90,7 +91,7 @@ mod tests {
     use axum::body::Bytes;
     use axum::http::Request;
     use futures_util::FutureExt as _;
-    use monitor::{Outcome, Read};
+    use monitor::{Read, ReadOutcome};
     use tokio::sync::{Notify, oneshot};
     use tokio::time::timeout;
 
@@ -121,7 +122,7 @@ mod tests {
     /// Regression test: nodes at which the seats hung stayed healthy, because pages left them so soon.
     #[tokio::test]
     async fn a_read_that_its_client_leaves_counts_as_what_the_node_makes_of_it() {
-        for (answers, outcome) in [(true, Outcome::Succeeded), (false, Outcome::Unanswered)] {
+        for (answers, outcome) in [(true, ReadOutcome::Served), (false, ReadOutcome::Unanswered)] {
             let (has_arrived, may_answer) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
             let signals = (has_arrived.clone(), may_answer.clone());
             let node = Router::new().fallback(async move || {

@@ -1,0 +1,126 @@
+//! What a gateway concludes from the accounts of the others, and from its own earlier run.
+
+use failover::Timestamp;
+use monitor::{Account, Ledger, Outcome, Standing, Status, Verdict};
+
+use crate::cluster::Defect::Killed;
+use crate::ledger::{blamed_after, failing, keyed, keyless, second};
+use crate::rules::after;
+
+/// Returns the account of a gateway that has come to a verdict on node 0 in this second.
+fn judging(standing: Standing, at: u64) -> [Account; 1] {
+    [Account { verdicts: [(0, Verdict { standing, at: second(at) })].into(), ..Account::default() }]
+}
+
+/// Regression test: "Resolved" followed the death of the gateway that had seen the node fail.
+#[test]
+fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_and_not_failed_for_a_minute() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    ledger.hear(&judging(Standing::Blamed, 0), page.status());
+
+    assert_eq!(blamed_after(&mut ledger, &page, (59, 59), &[(0, Outcome::Succeeded); 20]), [0]);
+    assert_eq!(blamed_after(&mut ledger, &page, (60, 60), &[]), [0; 0]);
+
+    ledger.hear(&judging(Standing::Blamed, 0), page.status());
+    assert_eq!(ledger.account().verdicts, judging(Standing::Cleared, 60)[0].verdicts);
+}
+
+#[test]
+fn the_blame_of_an_earlier_run_is_not_passed_on_and_yields_to_any_verdict() {
+    for (standing, now, blamed) in [
+        (Standing::Cleared, 20, 0),
+        (Standing::Restarted, 20, 0),
+        (Standing::Blamed, 599, 1),
+        (Standing::Blamed, 600, 0),
+    ] {
+        let mut ledger = Ledger::default();
+        ledger.resume_blame(0, second(10));
+        assert_eq!((ledger.review(second(15)).failing_nodes.len(), ledger.account().verdicts.len()), (1, 0));
+
+        ledger.hear(&judging(standing, 0), &Status::default());
+        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "{standing:?} at {now} s");
+    }
+}
+
+#[test]
+fn the_blame_of_an_earlier_run_stays_its_own_when_another_gateway_repeats_it() {
+    let (mut witness, mut other) = (Ledger::default(), Ledger::default());
+    witness.resume_blame(0, second(10));
+    for (ledger, is_own) in [(&mut witness, true), (&mut other, false)] {
+        ledger.hear(&judging(Standing::Blamed, 0), &Status::default());
+        assert_eq!(ledger.review(second(15)).blamed_here.contains(&0), is_own);
+    }
+}
+
+#[test]
+fn a_gateway_that_has_seen_a_node_fail_believes_another_that_it_serves_but_not_that_it_was_restarted() {
+    let page = after(0, &[]);
+    for (standing, at, blamed) in [(Standing::Cleared, 19, 1), (Standing::Cleared, 21, 0), (Standing::Restarted, 21, 1)]
+    {
+        let mut ledger = failing(&page, 0, 20, 2);
+        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
+
+        ledger.hear(&judging(standing, at), page.status());
+        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{standing:?} at {at} s");
+    }
+}
+
+#[test]
+fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
+    let (well, missing) = (after(0, &[]), after(30, &[(0, Killed)]));
+    let mut ledger = Ledger::default();
+    ledger.hear(&judging(Standing::Blamed, 0), well.status());
+
+    for at in [5, 10] {
+        ledger.hear(&judging(Standing::Blamed, at), missing.status());
+        assert_eq!(blamed_after(&mut ledger, &missing, (at, at), &[]), [0; 0]);
+    }
+    assert_eq!(ledger.account().verdicts, judging(Standing::Restarted, 5)[0].verdicts);
+}
+
+/// Regression test: a gateway that heard no other kept all of them from believing in any success.
+#[test]
+fn the_failures_at_all_gateways_add_up_unless_one_has_missed_a_success() {
+    let page = after(0, &[]);
+    for (since, are_failing) in [(second(1), true), (Timestamp::ZERO, false)] {
+        let mut ledger = failing(&page, 0, 7, 1);
+        let failing_since = Some(since);
+        let other = Account { failed_in_a_row: 14, failing_since, ..Account::default() };
+        ledger.hear(&[Account { succeeded_at: Some(second(0)), ..ledger.account() }, other], page.status());
+
+        assert_eq!(ledger.review(second(8)).failures.is_some(), are_failing);
+    }
+}
+
+#[test]
+fn a_failure_of_all_nodes_leaves_none_blamed_when_one_serves_again_through_another_gateway() {
+    let mut ledger = failing(&after(0, &[]), 1, 20, 2);
+    assert!(ledger.review(second(20)).failures.is_some());
+
+    ledger.hear_of_success(second(21));
+    assert_eq!(ledger.review(second(21)).failing_nodes, [].into());
+}
+
+#[test]
+fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gateways_have_answered() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..=20 {
+        ledger.hear(&[Account { served: vec![(at - 1, 0)], ..Account::default() }], page.status());
+        let attempts = [vec![(1, keyed(at, Outcome::Failed))], vec![(1, keyless(at, Outcome::Succeeded)); 20]];
+        ledger.count(&attempts.concat(), page.status(), second(at));
+
+        assert_eq!(ledger.review(second(at)).failing_nodes.len(), usize::from(at > 6), "at {at} s");
+    }
+}
+
+#[test]
+fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_while_it_was_away() {
+    for (succeeded, are_failing) in [(9, true), (11, false)] {
+        let mut ledger = Ledger::default();
+        ledger.resume_failures(second(10));
+        ledger.hear_of_success(second(succeeded));
+        assert_eq!(ledger.review(second(50)).failures.is_some(), are_failing);
+    }
+}
