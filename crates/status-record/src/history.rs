@@ -205,41 +205,23 @@ impl History {
 
 /// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
 fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
+    let unrefuted = unrefuted_times(topic, witnesses);
     let mut accounts: Vec<&Incident> = Vec::new();
-    // Most accounts have the same refutations.
-    let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
-    // Where records cannot be aligned, an incident stays.
-    let mut seen = Vec::new();
     let mut lockouts = Vec::new();
     for witness in witnesses {
-        let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
         for account in witness.incidents_of(topic) {
-            let is_judged = account.kind.is_of_bookings() && !account.is_time_uncertain;
-            let times = if is_judged { lockout::times(account, witness, witnesses) } else { Vec::new() };
+            let mut times = Vec::new();
+            if account.kind.is_of_bookings() && !account.is_time_uncertain {
+                times = lockout::times(account, witness, witnesses, &unrefuted);
+            }
             if !account.is_refuted || !times.is_empty() {
                 accounts.push(account);
             }
             lockouts.extend(times.into_iter().map(|time| (time, witness)));
-
-            // No check shows failing bookings, so they have no other times than those.
-            if account.is_refuted || (is_judged && account.kind == Kind::FailingBookings) {
-                continue;
-            }
-            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
-                seen.push(account.span());
-            } else {
-                groups.entry(Claim::of(account)).or_default().extend(outdated.gaps(account.span()).iter());
-            }
         }
     }
-    for (claim, spans) in groups {
-        let refuted = refutations(topic, claim, witnesses);
-        seen.extend(spans.into_iter().collect::<Spans>().without(&refuted).iter());
-    }
 
-    let by_checks: Spans = seen.iter().cloned().collect();
-    seen.extend(lockouts.iter().map(|(time, _)| time.clone()));
-    let seen: Spans = seen.into_iter().collect();
+    let seen: Spans = unrefuted.iter().chain(lockouts.iter().map(|(time, _)| time.clone())).collect();
     let spans: Spans = seen.iter().map(|span| span.start..lasted_until(span.end, &seen, witnesses, watched)).collect();
     let spans: Vec<_> = spans.iter().collect();
 
@@ -254,19 +236,44 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
     let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
     let mut incidents: Vec<Incident> = incidents.collect();
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
-        name_gateway(stop, &by_checks, &lockouts);
+        name_gateway(stop, &unrefuted, &lockouts);
     }
     incidents
 }
 
+/// Returns when a gateway has recorded a topic, and no other knows better.
+fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
+    // Most accounts have the same refutations.
+    let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
+    // Where records cannot be aligned, an incident stays.
+    let mut seen = Vec::new();
+    for witness in witnesses {
+        let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
+        for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
+            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
+                seen.push(account.span());
+            } else if account.kind != Kind::FailingBookings {
+                // No check shows failing bookings, so they have only the times of their lockouts.
+                groups.entry(Claim::of(account)).or_default().extend(outdated.gaps(account.span()).iter());
+            }
+        }
+    }
+
+    for (claim, spans) in groups {
+        let refuted = refutations(topic, claim, witnesses);
+        seen.extend(spans.into_iter().collect::<Spans>().without(&refuted).iter());
+    }
+    seen.into_iter().collect()
+}
+
 /// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that
 /// lasts, the present counts. One gateway is the last to see the end of any stop, so it has to be alone with it for a while.
-fn name_gateway(stop: &mut Incident, by_checks: &Spans, lockouts: &[(Range<u64>, &Witness)]) {
+fn name_gateway(stop: &mut Incident, common: &Spans, lockouts: &[(Range<u64>, &Witness)]) {
     let latest = lockouts.iter().filter(|(time, _)| stop.span().contains(&time.start)).max_by_key(|(time, _)| time.end);
     let Some((_, witness)) = latest else { return };
 
     let from = if stop.is_open() { witness.heard_at.saturating_sub(FINDS_ALL_WITHIN_MS) } else { stop.began };
-    if !by_checks.overlaps(from..stop.span().end) {
+    if !common.overlaps(from..stop.span().end) {
         stop.gateway = Some(witness.origin.clone());
         stop.subject.clear();
     }

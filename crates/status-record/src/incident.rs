@@ -6,7 +6,7 @@ use failover::FailureReason;
 use monitor::{Failing, Fault, Key, RECONNECTS_WITHIN};
 use serde::{Deserialize, Serialize};
 
-use crate::witness::FINDS_ALL_WITHIN_MS;
+use crate::witness::{FINDS_ALL_WITHIN_MS, narrowed};
 use crate::{Agreement, OPEN, Spans, Timeline};
 
 /// A browser and a gateway may date the same thing this far apart.
@@ -290,19 +290,20 @@ impl Incident {
 
     /// Returns how many of its attempts have failed in a part of its time; `None` if that is not known.
     pub(crate) fn failed_in(&self, time: &Range<u64>) -> Option<u32> {
-        match &self.timeline {
-            Some(timeline) if !self.is_about_as_long_as(time) => timeline.failed_in(self.began, time),
-            _ => (self.begins_about_with(time) || self.failed_attempts == 0).then_some(self.failed_attempts),
+        let Some(timeline) = &self.timeline else {
+            return (self.begins_about_with(time) || self.failed_attempts == 0).then_some(self.failed_attempts);
+        };
+
+        let inner = narrowed(self.span());
+        if time.start <= inner.start && inner.end <= time.end {
+            return Some(self.failed_attempts);
         }
+        timeline.failed_in(self.began, time)
     }
 
     /// Returns whether it has not begun much earlier than a time, as it has at a gateway that was blind before.
     pub(crate) fn begins_about_with(&self, time: &Range<u64>) -> bool {
         self.began.saturating_add(FINDS_ALL_WITHIN_MS) >= time.start
-    }
-
-    fn is_about_as_long_as(&self, time: &Range<u64>) -> bool {
-        self.begins_about_with(time) && self.span().end <= time.end.saturating_add(FINDS_ALL_WITHIN_MS)
     }
 
     /// Returns which requests its node has failed, as a page has to understand the record of a gateway; `None` for other kinds.

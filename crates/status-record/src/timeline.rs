@@ -61,9 +61,12 @@ impl Timeline {
     fn push(&mut self, phase: Phase) {
         if self.0.len() >= MOST_PHASES {
             let loss = |place: &usize| {
-                let joined = self.0[*place].joined(self.0[place + 1]);
-                let may_hide_stop = self.0[*place..place + 2].iter().any(|one| one.has_turned_many_away());
-                (may_hide_stop, joined.to.saturating_sub(joined.from))
+                let [one, next] = [self.0[*place], self.0[place + 1]];
+                let joined = one.joined(next);
+                let hides_stop = joined.booked && (one.has_turned_many_away() || next.has_turned_many_away());
+                let hidden_pause =
+                    joined.booked_for().saturating_sub(one.booked_for()).saturating_sub(next.booked_for());
+                (hides_stop, hidden_pause, joined.to.saturating_sub(joined.from))
             };
             let place = (0..self.0.len() - 2).min_by_key(loss).unwrap_or(0);
             let next = self.0.remove(place + 1);
@@ -104,6 +107,10 @@ impl Phase {
     fn span(&self, began: u64) -> Range<u64> {
         let at = |second: u64| began.saturating_add(second * 1_000);
         at(self.from.into())..at(u64::from(self.to) + 1)
+    }
+
+    fn booked_for(&self) -> u32 {
+        if self.booked { self.to.saturating_sub(self.from) } else { 0 }
     }
 
     fn has_turned_many_away(&self) -> bool {
@@ -176,6 +183,14 @@ mod tests {
         assert_eq!(timeline.0.len(), MOST_PHASES);
         assert!(!timeline.booked(0).overlaps(301_000..400_000) && !timeline.booked(0).overlaps(9_980_000..10_000_000));
         assert_eq!(timeline.failed_in(0, &(0..10_000_000)), Some(20_000));
+    }
+
+    #[test]
+    fn the_shortest_pauses_are_given_up_first_however_long_the_phases_around_them() {
+        let mut timeline = Timeline::default();
+        let busy_hours = (1_000..80_000).filter(|second| second % 3_600 > 12);
+        [0, 600].into_iter().chain(busy_hours).for_each(|second| timeline.note_booking(0, second * 1_000));
+        assert_eq!(booked(&timeline)[..2], [(0, 1), (600, 601)]);
     }
 
     #[test]

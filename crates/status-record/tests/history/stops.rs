@@ -140,10 +140,12 @@ fn a_stop_is_not_refuted_by_the_bookings_during_the_outage_of_a_third_gateway() 
 #[test]
 fn a_stop_that_has_turned_travellers_away_is_not_refuted_by_the_loss_of_the_nodes_that_began_with_it() {
     let loss = Entry { nodes: vec![1], refuted: true, ..earlier((Down, 100, 155), 0, true) };
-    let listed = |stop| stops(&[loss.clone(), stop], &[], None);
+    let listed = |stop, booked_after_ms| stops(&[Entry { booked_after_ms, ..loss.clone() }, stop], &[], None);
+    let without_timeline = || earlier((Stopped, 104, 155), 500, false);
 
-    assert_eq!(listed(entry((Stopped, 100, 155), 9, [103])), [(Stopped, 104, 155)]);
-    assert_eq!(listed(earlier((Stopped, 100, 155), 500, false)), [], "the oldest versions note no bookings in a stop");
+    assert_eq!(listed(entry((Stopped, 100, 155), 9, [103]), None), [(Stopped, 104, 155)]);
+    assert_eq!(listed(without_timeline(), Some(3_000)), [(Stopped, 104, 155)]);
+    assert_eq!(listed(without_timeline(), None), [], "the oldest versions note no bookings in a stop");
 }
 
 #[test]
@@ -208,4 +210,55 @@ fn the_attempts_of_a_stop_are_not_known_if_they_have_failed_at_a_gateway_that_wa
 fn the_stop_of_a_gateway_that_has_restarted_without_a_network_is_refuted_by_the_bookings_during_its_outage() {
     let outage = about("a", entry((Gateway, 100, 230), 0, 100..230));
     assert_eq!(stops(&[entry((Stopped, 200, 230), 20, [])], &[outage], None), []);
+}
+
+/// The second of two gateways has lost its way to the nodes. In one story the travellers are moved to the first after 40 s, and in
+/// the other a single one books there after 3 s.
+#[test]
+fn the_stops_in_records_that_a_build_without_timelines_wrote_are_listed_as_they_were() {
+    for (story, expected) in [("moved", (40, Some(480))), ("last-booking", (51, Some(612)))] {
+        let pages = [0, 1].map(|gateway| {
+            let json = std::fs::read(format!("../../tests/fixtures/record/f81d667/{story}-{gateway}.json")).unwrap();
+            serde_json::from_slice::<Page>(&json).unwrap()
+        });
+        let origins = ["first".to_owned(), pages[0].ended[0].gateway.clone().unwrap()];
+        let replicas = [0, 1].map(|gateway| {
+            let (mut replica, page) = (Replica::of_gateway(&origins[gateway]), pages[gateway].clone());
+            let now = page.last_booking_anywhere.unwrap() / 1_000;
+            load(&mut replica, page, now, 0);
+            replica
+        });
+
+        let incidents = history(&replicas.each_ref()).incidents;
+        let stops = incidents.iter().filter(|one| one.kind == Stopped);
+        assert_eq!(Vec::from_iter(stops.map(|stop| (stop.lasted_ms(0) / 1_000, stop.lost_attempts()))), [expected]);
+    }
+}
+
+#[test]
+fn failing_bookings_are_not_refuted_by_an_outage_without_a_timeline_nor_by_one_that_their_own_gateway_has_recorded() {
+    let failing = entry((FailingBookings, 400, 500), 1, []);
+    let (of_earlier, coarse) = (earlier((Gateway, 100, NOW), 0, true), entry((Gateway, 100, NOW), 0, 100..NOW));
+
+    let listed = stops(&[failing, about("a", coarse)], &[about("a", of_earlier)], None);
+    assert_eq!(listed, [(FailingBookings, 400, 500)]);
+}
+
+#[test]
+fn a_stop_of_all_gateways_does_not_go_on_at_one_that_stays_blind_and_that_nobody_uses_any_more() {
+    let blind = Entry { ended: None, ..entry((Stopped, 100, 160), 5, []) };
+    assert_eq!(stops(&[blind], &[entry((Stopped, 100, 160), 0, [])], None), [(Stopped, 100, 160)]);
+}
+
+#[test]
+fn a_stop_at_one_gateway_is_not_listed_until_the_record_of_the_other_is_loaded_as_far_back() {
+    let mut other = Replica::of_gateway("b");
+    load(&mut other, Page { has_earlier: true, ..page(&[(Watched, 1, NOW), (CutOff, 500, 510)], 0) }, NOW, 0);
+    assert_eq!(facts(&[&record("a", &[entry((Stopped, 100, 160), 5, [])], None), &other]), [(CutOff, 500, 510)]);
+}
+
+#[test]
+fn the_attempts_that_were_repeated_elsewhere_in_the_first_seconds_of_a_stop_are_not_counted_for_the_rest() {
+    let blind = record("a", &[entry((Stopped, 100, 140), 2, 100..110)], None);
+    assert_eq!(history(&[&blind, &record("b", &[], None)]).incidents[0].lost_attempts(), Some(60));
 }
