@@ -141,6 +141,9 @@ impl Ledger {
             self.fail(*node, *attempt, status, now);
         }
         for (node, attempt) in with(Outcome::Taken) {
+            if let Some(suspect) = self.suspects.get_mut(node) {
+                suspect.find_taken();
+            }
             self.serve(*node, attempt.booking, now);
         }
         for (node, attempt) in with(Outcome::Succeeded) {
@@ -207,13 +210,14 @@ impl Ledger {
     fn hear_of_served(&mut self, booking: u64, node: usize) {
         self.unserved.retain(|failed| {
             let is_served = failed.booking == booking;
-            if is_served {
-                // Its seat may have been taken, and then no success follows that would end the streak.
-                self.streak.excuse();
+            // Other gateways do not say how, but without any success since, its seat was taken.
+            let was_taken = self.succeeded_at < Some(failed.began);
+            if is_served && was_taken {
+                self.streak.forgive(failed.at);
             }
             // An attempt that was lost to an outage may end long after that.
             if is_served && failed.node != node && failed.began > self.outage_at {
-                self.suspects.entry(failed.node).or_default().contrast(failed);
+                self.suspects.entry(failed.node).or_default().contrast(failed, was_taken);
             }
             !is_served
         });

@@ -54,10 +54,11 @@ impl FailedReads {
         self.0.remove(&(node, read));
     }
 
-    /// The other nodes may be no slower than this one, and only have been left sooner.
+    /// The other nodes may be no slower than this one, and only have been left sooner. What is a problem already stays one.
     pub fn serve_late(&mut self, node: usize, read: Read) {
         self.serve(node, read);
-        self.0.retain(|(_, kind), failures| *kind != read || failures.unanswered < failures.count);
+        self.0
+            .retain(|(_, kind), failures| *kind != read || failures.unanswered < failures.count || failures.is_long());
     }
 
     /// Forgets the failures of each node that `begins_anew`, and old ones, because pages may not return to a node that has failed.

@@ -84,9 +84,23 @@ impl Streak {
         Some(Failures { since, attempts: self.attempts, is_stop_at_gateway: false })
     }
 
-    /// Forgets the attempts, unless they are a problem already, because they have turned out to have another cause.
+    /// Forgets the attempts that have turned out to be the first of another problem.
     pub fn excuse(&mut self) {
         if !self.is_long {
+            *self = Self::default();
+        }
+    }
+
+    /// Takes back an attempt that has failed `at` this time, because another node has found its seat taken.
+    pub fn forgive(&mut self, at: Timestamp) {
+        if self.is_long || at < self.first {
+            return;
+        }
+
+        self.attempts = self.attempts.saturating_sub(1);
+        self.weight = self.weight.min(self.attempts);
+        self.unanswered = self.unanswered.min(self.attempts);
+        if self.attempts == 0 {
             *self = Self::default();
         }
     }

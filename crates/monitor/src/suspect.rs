@@ -42,6 +42,8 @@ pub struct Suspect {
     last: Timestamp,
     /// The answer that the last of them followed.
     followed: Option<Timestamp>,
+    /// The seat of any of them was free.
+    has_failed_free_seat: bool,
     /// How many it has served since.
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
@@ -119,7 +121,8 @@ impl Suspect {
     }
 
     /// Attempts that began without an answer in between count once, because a moment's failure of all nodes loses them all.
-    pub fn contrast(&mut self, failed: &Unserved) {
+    pub fn contrast(&mut self, failed: &Unserved, was_taken: bool) {
+        self.has_failed_free_seat |= !was_taken;
         if self.contrasts > 0 && failed.follows <= self.followed {
             return;
         }
@@ -141,6 +144,13 @@ impl Suspect {
     pub fn serve(&mut self, now: Timestamp) {
         self.streak.succeed(now);
         self.served = self.served.saturating_add(1);
+    }
+
+    /// That it finds a seat taken makes up only for failing to say so.
+    pub fn find_taken(&mut self) {
+        if self.contrasts > 0 && !self.has_failed_free_seat {
+            self.served = self.served.saturating_add(1);
+        }
     }
 
     /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.

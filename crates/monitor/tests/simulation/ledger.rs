@@ -361,8 +361,23 @@ fn taken_seats_do_not_hide_that_all_other_bookings_fail() {
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 0, 0);
     for at in 1..30 {
-        let attempts = [(0, keyed(at, Outcome::Failed)), (1, keyed(100 + at, Outcome::Taken))];
+        let of_taken_seat = |outcome| Attempt { booking: Some(100 + at), ..keyed(at, outcome) };
+        let attempts =
+            [(0, keyed(at, Outcome::Failed)), (0, of_taken_seat(Outcome::Failed)), (1, of_taken_seat(Outcome::Taken))];
         ledger.count(&attempts, page.status(), second(at));
     }
     assert!(ledger.review(second(30)).failures.is_some());
+}
+
+#[test]
+fn the_taken_seats_that_a_node_finds_make_up_for_those_that_it_has_failed_but_not_for_free_ones() {
+    let page = after(0, &[]);
+    for (at_other_node, blamed) in [(Outcome::Taken, 0), (Outcome::Succeeded, 1)] {
+        let mut ledger = failing(&page, 0, 0, 0);
+        let counts = [10, 20, 30].map(|at| {
+            blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Failed), (1, at_other_node)]);
+            blamed_after(&mut ledger, &page, (at + 5, at + 5), &[(0, Outcome::Taken); 10]).len()
+        });
+        assert_eq!(counts[2], blamed, "{at_other_node:?}");
+    }
 }

@@ -71,3 +71,14 @@ fn reads_that_were_given_up_are_held_against_no_node_while_another_one_serves_th
         assert_eq!(blamed_after(&mut ledger, &page, (20, 20), &[]), blamed);
     }
 }
+
+#[test]
+fn one_late_read_does_not_end_the_problem_of_another_node() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for at in 1..=10 {
+        ledger.count_read(1, Read::Seats, ReadOutcome::Unanswered, page.status(), second(at));
+    }
+    ledger.count_read(0, Read::Seats, ReadOutcome::ServedLate, page.status(), second(11));
+    assert_eq!(blamed_after(&mut ledger, &page, (11, 11), &[]), [1]);
+}
