@@ -14,8 +14,8 @@ texts! {
         failed_in_a_row: Template<1> = t("{0} tentatives de suite ont échoué."), t("{0} attempts in a row have failed.");
         /// Value of these two: the host of a gateway.
         stopped_at_gateway: Template<1> =
-            t("Des voyageurs passent par la passerelle {0} et ne peuvent pas y réserver."),
-            t("Travellers use gateway {0}, and cannot book there.");
+            t("Les réservations sont arrêtées à la passerelle {0}."),
+            t("Bookings have stopped at gateway {0}.");
         at_gateway: Template<1> = t("à la passerelle {0}"), t("at gateway {0}");
         no_longer_failing = "Plus aucune réservation n’échoue.", "Bookings are no longer failing.";
         attempts_failed: Counted<1> =

@@ -89,10 +89,10 @@ mod tests {
     }
 
     #[test]
-    fn the_gateway_at_which_travellers_cannot_book_is_named() {
+    fn the_one_gateway_at_which_bookings_have_stopped_is_named() {
         let trouble = GatewayTrouble { stopped: Some("https://b".into()), ..GatewayTrouble::default() };
         let sentence = english(|| trouble.sentence(&failing_bookings()).unwrap_or_default());
-        assert_eq!(sentence, "Travellers use gateway b, and cannot book there.");
+        assert_eq!(sentence, "Bookings have stopped at gateway b.");
     }
 
     #[test]
