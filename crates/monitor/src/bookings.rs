@@ -4,23 +4,21 @@
 //! taken seat with 500, so a node is blamed only in contrast to another that serves.
 
 mod account;
+mod repetitions;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
 use crate::observation::finds_no_process;
-use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
+use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS};
 use crate::reads::{FailedReads, Read, ReadOutcome};
 use crate::streak::Streak;
-use crate::suspect::{Suspect, Unserved};
+use crate::suspect::Suspect;
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
 pub use account::{Account, Standing, Verdict};
-
-/// How many times are kept at which bookings have had their answers.
-const MOST_ANSWERS: usize = 256;
-/// How many failed and how many served bookings are kept, to find those that were both. Gateways need two seconds to compare them.
-const MOST_BOOKINGS: usize = 4_096;
+pub(crate) use repetitions::Unserved;
+use repetitions::{Repetitions, Row};
 
 /// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -95,20 +93,17 @@ pub struct Ledger {
     suspects: BTreeMap<usize, Suspect>,
     /// The nodes whose last attempt has failed, whoever was at fault.
     failing: BTreeSet<usize>,
-    unserved: VecDeque<Unserved>,
-    /// The latest bookings that have succeeded here or were found taken, each with its node.
-    served: VecDeque<(u64, usize)>,
-    /// Those of them that other gateways have asked about.
+    repetitions: Repetitions,
+    /// The bookings that other gateways have asked about and that were served here, each with its node.
     answers: Vec<(u64, usize)>,
     /// The newest on each node that has ever been blamed, by any gateway.
     verdicts: BTreeMap<usize, Verdict>,
     /// How many attempts in a row have failed at all gateways together.
     failed_everywhere: u32,
     reads: FailedReads,
-    /// When bookings have succeeded or were found taken lately, the oldest first.
-    answered: VecDeque<Timestamp>,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
+    went_around_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
     /// When bookings were last known to fail at every node.
     outage_at: Timestamp,
@@ -189,38 +184,39 @@ impl Ledger {
 
     fn note_success(&mut self, at: Timestamp) {
         self.succeeded_at = self.succeeded_at.max(Some(at));
-        self.note_answer(at);
+        self.repetitions.note_answer(at);
         self.lost_at.take_if(|lost| *lost <= at);
         self.streak.succeed(at);
         self.explained.succeed(at);
     }
 
-    fn note_answer(&mut self, at: Timestamp) {
-        if self.answered.back() < Some(&at) {
-            remember(&mut self.answered, at, MOST_ANSWERS);
-        }
-    }
-
-    /// Returns the node that has served a recent booking through this gateway.
-    fn served_by(&self, booking: u64) -> Option<usize> {
-        self.served.iter().rfind(|(served, _)| *served == booking).map(|(_, node)| *node)
+    /// Returns when an attempt last failed here whose booking has then had its answer from any node, through any gateway.
+    pub const fn went_around_at(&self) -> Option<Timestamp> {
+        self.went_around_at
     }
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
     fn hear_of_served(&mut self, booking: u64, node: usize) {
-        self.unserved.retain(|failed| {
-            let is_served = failed.booking == booking;
+        for failed in self.repetitions.take(booking) {
+            self.went_around_at = self.went_around_at.max(Some(failed.at));
+
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.began);
-            if is_served && was_taken {
-                self.streak.forgive(failed.at);
+            if let Some(row) = failed.row.filter(|_| was_taken) {
+                self.streak_of(row).forgive(failed.at);
             }
             // An attempt that was lost to an outage may end long after that.
-            if is_served && failed.node != node && failed.began > self.outage_at {
-                self.suspects.entry(failed.node).or_default().contrast(failed, was_taken);
+            if failed.is_fault_of_node && failed.node != node && failed.began > self.outage_at {
+                self.suspects.entry(failed.node).or_default().contrast(&failed, was_taken);
             }
-            !is_served
-        });
+        }
+    }
+
+    const fn streak_of(&mut self, row: Row) -> &mut Streak {
+        match row {
+            Row::Explained => &mut self.explained,
+            Row::Unexplained => &mut self.streak,
+        }
     }
 
     /// Returns what follows from all that it has counted and heard.
@@ -284,7 +280,7 @@ impl Ledger {
         let is_excused = |node: usize| is_electing || has_other_problem(node, status);
         self.suspects
             .retain(|node, suspect| !is_gone(*node, status) && (suspect.is_known_to_fail() || !is_excused(*node)));
-        self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
+        self.repetitions.review(is_excused, now);
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
@@ -297,36 +293,32 @@ impl Ledger {
         }
 
         let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
-        // An attempt that hangs ends long after its booking may have succeeded at another node.
-        let is_in_a_row = self.succeeded_at <= Some(attempt.began);
-        let streak = match explanation(attempt.outcome, node, status) {
-            Explanation::Stop if is_in_a_row => return self.explained.fail(attempt, now),
-            Explanation::Stop | Explanation::Absence => return,
-            Explanation::FailingCalls if !is_blamed => &mut self.explained,
-            Explanation::FailingCalls | Explanation::None => &mut self.streak,
+        let (row, has_taken_part) = match explanation(attempt.outcome, node, status) {
+            Explanation::Absence => (None, false),
+            Explanation::Stop => (Some(Row::Explained), false),
+            Explanation::FailingCalls if !is_blamed => (Some(Row::Explained), true),
+            Explanation::FailingCalls | Explanation::None => (Some(Row::Unexplained), true),
         };
-        if is_in_a_row {
-            streak.fail(attempt, now);
+        // An attempt that hangs ends long after its booking may have succeeded at another node.
+        let row = row.filter(|_| self.succeeded_at <= Some(attempt.began));
+        if let Some(row) = row {
+            self.streak_of(row).fail(attempt, now);
         }
 
-        self.failing.insert(node);
-        if !is_fault_of_node(attempt.outcome, node, status) {
-            return;
+        if has_taken_part {
+            self.failing.insert(node);
+        }
+        let is_fault_of_node = has_taken_part && is_fault_of_node(attempt.outcome, node, status);
+        if is_fault_of_node {
+            self.suspects.entry(node).or_default().fail(attempt, now);
         }
 
-        self.suspects.entry(node).or_default().fail(attempt, now);
-
-        if let Some(booking) = attempt.booking {
-            let follows = self.answered.iter().copied().rfind(|at| *at <= attempt.began);
-            remember(
-                &mut self.unserved,
-                Unserved { booking, node, began: attempt.began, follows, at: now },
-                MOST_BOOKINGS,
-            );
-            // An attempt that hangs ends after the one that has taken its place.
-            if let Some(other) = self.served_by(booking) {
-                self.hear_of_served(booking, other);
-            }
+        let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else { return };
+        let (began, follows) = (attempt.began, self.repetitions.last_answer_until(attempt.began));
+        self.repetitions.note_failure(Unserved { booking, node, began, follows, at: now, row, is_fault_of_node });
+        // It may also end after the one that has taken its place.
+        if let Some(other) = self.repetitions.served_by(booking) {
+            self.hear_of_served(booking, other);
         }
     }
 
@@ -345,23 +337,13 @@ impl Ledger {
 
     /// Records that a node has given a booking its answer, which is a contrast to the nodes that have failed it.
     fn serve(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
-        self.note_answer(now);
-
-        // If this node had failed it too, the time has made the difference, and not the node.
-        let has_failed =
-            |booking: u64| self.unserved.iter().any(|failed| failed.booking == booking && failed.node == node);
-        if let Some(booking) = booking.filter(|booking| !has_failed(*booking)) {
-            remember(&mut self.served, (booking, node), MOST_BOOKINGS);
+        self.repetitions.note_answer(now);
+        if let Some(booking) = booking
+            && self.repetitions.note_served(booking, node)
+        {
             self.hear_of_served(booking, node);
         }
     }
-}
-
-fn remember<T>(recent: &mut VecDeque<T>, newest: T, most: usize) {
-    if recent.len() == most {
-        recent.pop_front();
-    }
-    recent.push_back(newest);
 }
 
 /// The known problem that accounts for a failed attempt.

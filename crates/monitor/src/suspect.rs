@@ -2,23 +2,13 @@
 
 use failover::Timestamp;
 
+use crate::bookings::Unserved;
 use crate::policy::{
     COMPARED_WITHIN, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
 };
 use crate::relapses::Relapses;
 use crate::streak::Streak;
 use crate::{Attempt, Outcome, Standing, Verdict};
-
-/// A booking that has just failed at a node.
-#[derive(Debug)]
-pub struct Unserved {
-    pub booking: u64,
-    pub node: usize,
-    pub began: Timestamp,
-    /// When a booking last had its answer before it began.
-    pub follows: Option<Timestamp>,
-    pub at: Timestamp,
-}
 
 /// Who has seen a node fail, the weakest witness first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

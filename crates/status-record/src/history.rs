@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
+use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness, widened};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, lockout, outdated};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
@@ -185,8 +185,10 @@ impl History {
             return false;
         }
         if own.is_open() {
-            // The page has called that stop failing bookings.
-            return own.kind == Kind::FailingBookings && self.stop_at_one_gateway().is_some();
+            // The page calls a stop at one gateway failing bookings, until a moment after its end.
+            let is_that_stop =
+                |one: &Incident| one.gateway.is_some() && (one.is_open() || widened(one.span()).contains(&own.began));
+            return own.kind == Kind::FailingBookings && self.incidents.iter().any(is_that_stop);
         }
 
         let was_watched = |node: &String| self.watched_nodes.get(node).is_some_and(|times| times.covers(own.span()));

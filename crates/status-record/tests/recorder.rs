@@ -85,6 +85,7 @@ struct Gateway {
     status: Status,
     conditions: Vec<Incident>,
     booked: Option<u64>,
+    went_around: Option<u64>,
     is_simulated: bool,
     is_undecided: bool,
 }
@@ -103,6 +104,7 @@ impl Gateway {
             status,
             conditions: Vec::new(),
             booked: None,
+            went_around: None,
             is_simulated: false,
             is_undecided: false,
         }
@@ -117,7 +119,11 @@ impl Gateway {
             conditions: self.conditions.clone(),
             is_undecided: &|_| self.is_undecided,
             is_simulated: &|_| self.is_simulated,
-            attempts: Some(Attempts { failed, succeeded_at: self.booked.map(second) }),
+            attempts: Some(Attempts {
+                failed,
+                succeeded_at: self.booked.map(second),
+                went_around_at: self.went_around.map(second),
+            }),
             now: second(at),
             now_ms: at * 1_000,
         })
@@ -273,6 +279,16 @@ fn a_stop_has_a_timeline_from_its_beginning_although_it_is_found_later_and_the_p
         { "from": 4, "to": 10, "booked": false, "failed": 12 },
     ]);
     assert_eq!((json!(changed[0].timeline), &changed[1].timeline), (expected, &None));
+}
+
+#[test]
+fn a_taken_seat_elsewhere_counts_like_a_booking_in_a_stop_but_not_while_bookings_fail() {
+    for (problem, is_booked) in [(STOPPED, true), (FAILING, false)] {
+        let mut gateway = Gateway::new();
+        gateway.at(21, &[problem], 0);
+        gateway.went_around = Some(22);
+        assert_eq!(json!(gateway.at(23, &[problem], 1)[0].timeline).to_string().contains("true"), is_booked);
+    }
 }
 
 #[test]

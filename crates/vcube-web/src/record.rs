@@ -44,6 +44,8 @@ pub struct Review<'a> {
     pub attempts: Attempts,
     /// When a booking last succeeded through any gateway.
     pub booked_at: Option<Timestamp>,
+    /// See [`monitor::Ledger::went_around_at`].
+    pub went_around_at: Option<Timestamp>,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
     pub now: Timestamp,
@@ -124,7 +126,11 @@ impl Record {
             conditions: self.conditions(review, &keys),
             is_undecided: &|_| false,
             is_simulated: &|_| false,
-            attempts: Some(status_record::Attempts { failed: review.attempts.failed, succeeded_at: review.booked_at }),
+            attempts: Some(status_record::Attempts {
+                failed: review.attempts.failed,
+                succeeded_at: review.booked_at,
+                went_around_at: review.went_around_at,
+            }),
             now: review.now,
             now_ms,
         });
@@ -203,7 +209,14 @@ mod tests {
     }
 
     fn review(status: &Status, at: u64) -> Review<'_> {
-        Review { status, attempts: Attempts::default(), booked_at: None, lost_gateways: Vec::new(), now: second(at) }
+        Review {
+            status,
+            attempts: Attempts::default(),
+            booked_at: None,
+            went_around_at: None,
+            lost_gateways: Vec::new(),
+            now: second(at),
+        }
     }
 
     fn page(record: &Record) -> Page {

@@ -10,9 +10,6 @@ use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
 
-/// How many failed bookings the other gateways are asked about.
-const MOST_IN_QUESTION: usize = 32;
-
 /// What one gateway has seen lately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Account {
@@ -62,7 +59,7 @@ impl Ledger {
             succeeded_at: self.succeeded_here_at,
             failed_in_a_row: self.streak.weight().saturating_add(self.explained.weight()),
             failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
-            unserved: self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect(),
+            unserved: self.repetitions.in_question(),
             served: self.answers.clone(),
             verdicts: self.verdicts.clone(),
         }
@@ -86,7 +83,8 @@ impl Ledger {
         }
 
         let questions = accounts.iter().flat_map(|account| &account.unserved);
-        self.answers = questions.filter_map(|booking| Some((*booking, self.served_by(*booking)?))).collect();
+        self.answers =
+            questions.filter_map(|booking| Some((*booking, self.repetitions.served_by(*booking)?))).collect();
     }
 
     fn adopt(&mut self, node: usize, verdict: Verdict) {

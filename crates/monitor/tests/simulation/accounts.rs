@@ -124,3 +124,18 @@ fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_wh
         assert_eq!(ledger.review(second(50)).failures.is_some(), are_failing);
     }
 }
+
+/// Regression test: the seats were sold out, pages went around a gateway that reached no node, and "travellers could not book".
+#[test]
+fn a_gateway_that_reaches_no_node_hears_that_another_has_answered_the_bookings_which_it_has_failed() {
+    let (blind, well) = (after(30, &[(0, Killed), (1, Killed), (2, Killed)]), after(0, &[]));
+    let (mut first, mut other) = (Ledger::default(), Ledger::default());
+    for at in 1..60 {
+        first.count(&[(0, keyed(at, Outcome::Failed))], blind.status(), second(at));
+        other.count(&[(0, keyed(at, Outcome::Taken))], well.status(), second(at));
+        other.hear(&[first.account()], well.status());
+        first.hear(&[other.account()], blind.status());
+        assert_eq!(first.review(second(at)).failing_nodes, [].into());
+    }
+    assert_eq!((first.went_around_at(), first.account().failed_in_a_row), (Some(second(59)), 0));
+}

@@ -381,3 +381,17 @@ fn the_taken_seats_that_a_node_finds_make_up_for_those_that_it_has_failed_but_no
         assert_eq!(counts[2], blamed, "{at_other_node:?}");
     }
 }
+
+/// Regression test: three outages were listed, while everybody had the right answer from the second node.
+#[test]
+fn a_booking_that_is_found_taken_has_not_failed_even_if_no_node_is_to_blame_for_its_first_attempt() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..60 {
+        assert_eq!(
+            blamed_after(&mut ledger, &page, (at, at), &[(1, Outcome::Unavailable), (0, Outcome::Taken)]),
+            [0; 0]
+        );
+    }
+    assert_eq!(ledger.review(second(60)).failures, None);
+}

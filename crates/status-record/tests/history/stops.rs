@@ -262,3 +262,10 @@ fn the_attempts_that_were_repeated_elsewhere_in_the_first_seconds_of_a_stop_are_
     let blind = record("a", &[entry((Stopped, 100, 140), 2, 100..110)], None);
     assert_eq!(history(&[&blind, &record("b", &[], None)]).incidents[0].lost_attempts(), Some(60));
 }
+
+/// Regression test: "Bookings are failing, ongoing" was listed for a second beside the all-clear.
+#[test]
+fn a_page_does_not_list_its_own_name_for_a_stop_at_one_gateway_in_the_moment_after_its_end() {
+    let shared = history(&[&record("a", &[entry((Stopped, 900, 999), 5, [])], None), &record("b", &[], None)]);
+    assert_eq!(shared.with_browser(&[Incident::new(FailingBookings, Vec::new(), 900_000)]).open().count(), 0);
+}

@@ -158,6 +158,7 @@ impl Gateway {
             status,
             attempts: Attempts::default(),
             booked_at: None,
+            went_around_at: None,
             lost_gateways: Vec::new(),
             now,
         });
