@@ -1,7 +1,7 @@
 //! Says for how long a problem has lasted. The history may know of a time before this page was opened.
 
 use leptos::prelude::*;
-use monitor::{NodeStatus, Problem};
+use monitor::{Key, NodeStatus, Problem};
 use status_record::{Incident, Kind};
 
 use super::words::incident::lasted;
@@ -44,7 +44,11 @@ impl ProblemClock {
 
         let history = self.operator.history();
         let mut same = history.open().filter(|incident| incident.is_about(Kind::of(problem.fault), &nodes));
-        let Some((incident, began)) = same.find_map(|incident| Some((incident, began_for(incident, &nodes)?))) else {
+        let found = match problem.key {
+            Key::FailingBookings => history.open_failures().map(|one| (one, one.began)).min_by_key(|(_, at)| *at),
+            _ => same.find_map(|incident| Some((incident, began_for(incident, &nodes)?))),
+        };
+        let Some((incident, began)) = found else {
             return (api.wall_clock_ms(problem.since) as u64, problem.is_exact);
         };
 

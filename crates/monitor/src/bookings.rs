@@ -103,7 +103,6 @@ pub struct Ledger {
     reads: FailedReads,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
-    went_around_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
     /// When bookings were last known to fail at every node.
     outage_at: Timestamp,
@@ -190,16 +189,15 @@ impl Ledger {
         self.explained.succeed(at);
     }
 
-    /// Returns when an attempt last failed here whose booking has then had its answer from any node, through any gateway.
-    pub const fn went_around_at(&self) -> Option<Timestamp> {
-        self.went_around_at
+    /// Returns how many attempts have failed here since the last success, without the many repetitions of one order, and those whose
+    /// seat was then found taken.
+    pub fn failed_in_a_row(&self) -> u32 {
+        self.streak.weight().saturating_add(self.explained.weight())
     }
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
     fn hear_of_served(&mut self, booking: u64, node: usize) {
         for failed in self.repetitions.take(booking) {
-            self.went_around_at = self.went_around_at.max(Some(failed.at));
-
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.began);
             if let Some(row) = failed.row.filter(|_| was_taken) {

@@ -117,6 +117,11 @@ impl History {
         self.open().find(|one| one.gateway.is_some())
     }
 
+    /// Returns the open incidents that a page calls failing bookings.
+    pub fn open_failures(&self) -> impl Iterator<Item = &Incident> {
+        self.open().filter(|one| one.kind == Kind::FailingBookings || one.gateway.is_some())
+    }
+
     /// Returns when the first gateway began to watch.
     pub fn began(&self) -> Option<u64> {
         self.watched.iter().next().map(|first| first.start)

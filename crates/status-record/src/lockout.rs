@@ -29,7 +29,7 @@ pub(crate) fn times(account: &Incident, own: &Witness, all: &[Witness], common: 
     let now = all.iter().filter(|witness| !witness.is_lost).map(|witness| witness.heard_at).min();
     let now = now.unwrap_or(own.heard_at);
     let is_long = |time: &Range<u64>| time.end.min(now).saturating_sub(time.start) >= FINDS_ALL_WITHIN_MS;
-    let have_many_failed = |time: &Range<u64>| failed_about(account, time, own.heard_at) >= FAILING_ATTEMPTS;
+    let have_many_failed = |time: &Range<u64>| have_many_failed(account, time, own.heard_at);
 
     let beside_common = common.gaps(account.span());
     let unused = beside_common.iter().filter(|time| is_long(time) && !have_many_failed(time));
@@ -37,10 +37,12 @@ pub(crate) fn times(account: &Incident, own: &Witness, all: &[Witness], common: 
     excluded.gaps(account.span()).iter().filter(|time| is_long(time) && have_many_failed(time)).collect()
 }
 
-fn failed_about(account: &Incident, time: &Range<u64>, now: u64) -> u32 {
+fn have_many_failed(account: &Incident, time: &Range<u64>, now: u64) -> bool {
     match &account.timeline {
-        Some(timeline) => timeline.failed_about(account.began, time),
-        None => share_of(account.failed_attempts, &(account.began..account.ended.unwrap_or(now)), time),
+        Some(timeline) => timeline.have_many_failed(account.began, time),
+        None => {
+            share_of(account.failed_attempts, &(account.began..account.ended.unwrap_or(now)), time) >= FAILING_ATTEMPTS
+        }
     }
 }
 

@@ -40,9 +40,10 @@ impl History {
             }
         }
 
-        let failing = self.open().find(|one| one.kind == Kind::FailingBookings).or(self.stop_at_one_gateway());
-        experience.failures = failing.map(|one| Failures {
-            since: ago(one.lasted_ms(now_ms)),
+        // The cause that has come last is the one that travellers meet with now.
+        let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
+        experience.failures = self.open_failures().max_by_key(|one| one.began).map(|one| Failures {
+            since: ago(longest_ms),
             attempts: one.failed_attempts,
             is_stop_at_gateway: one.gateway.is_some(),
         });

@@ -46,8 +46,8 @@ pub struct Attempts {
     pub failed: u32,
     /// When one last succeeded through any gateway.
     pub succeeded_at: Option<Timestamp>,
-    /// When one last failed whose traveller has then had an answer elsewhere, if only that the seat was taken.
-    pub went_around_at: Option<Timestamp>,
+    /// See [`monitor::Ledger::failed_in_a_row`].
+    pub failed_in_a_row: u32,
 }
 
 impl Moment<'_> {
@@ -291,10 +291,8 @@ impl Open {
         }
         if let Some(timeline) = timeline {
             timeline.note_failures(*began, moment.now_ms, failed);
-            // A taken seat shows that travellers find their way around a gateway, but not that a free one can be booked.
-            let went_around_at = moment.attempts.and_then(|attempts| attempts.went_around_at);
-            let went_around_ms = went_around_at.filter(|_| *kind == Kind::Stopped).map(|at| moment.ms(at));
-            if let Some(at) = moment.booked_ms().max(went_around_ms) {
+            timeline.note_streak(moment.attempts.map_or(0, |attempts| attempts.failed_in_a_row));
+            if let Some(at) = moment.booked_ms() {
                 timeline.note_booking(*began, at);
             }
         }

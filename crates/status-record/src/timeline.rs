@@ -1,6 +1,6 @@
 //! When bookings have succeeded and failed during an incident. It is coarse, so that it stays small however long the incident lasts.
 
-use std::ops::Range;
+use std::ops::{Not, Range};
 
 use monitor::FAILING_ATTEMPTS;
 use serde::{Deserialize, Serialize};
@@ -27,12 +27,15 @@ struct Phase {
     to: u32,
     booked: bool,
     failed: u32,
+    /// Enough attempts have failed in a row for a problem. Not all count towards that.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    many: bool,
 }
 
 impl Timeline {
     pub fn note_failures(&mut self, began: u64, at: u64, failed: u32) {
         let Some(second) = second_of(began, at).filter(|_| failed > 0) else { return };
-        let phase = Phase { from: second, to: second, booked: false, failed };
+        let phase = Phase { from: second, to: second, booked: false, failed, many: false };
 
         match self.0.last_mut() {
             Some(last) if !last.booked && second.saturating_sub(last.to) < PAUSE => *last = last.joined(phase),
@@ -40,10 +43,17 @@ impl Timeline {
         }
     }
 
+    /// Takes how many attempts have failed in a row by now.
+    pub fn note_streak(&mut self, failed_in_a_row: u32) {
+        if let Some(last) = self.0.last_mut().filter(|last| !last.booked) {
+            last.many |= failed_in_a_row >= FAILING_ATTEMPTS;
+        }
+    }
+
     /// The same booking may be noted again and again.
     pub fn note_booking(&mut self, began: u64, at: u64) {
         let Some(second) = second_of(began, at) else { return };
-        let booking = Phase { from: second, to: second, booked: true, failed: 0 };
+        let booking = Phase { from: second, to: second, booked: true, failed: 0, many: false };
         let latest = self.0.iter().rposition(|phase| phase.booked);
         let Some(place) = latest.filter(|place| second.saturating_sub(self.0[*place].to) < PAUSE) else {
             return self.push(booking);
@@ -96,10 +106,11 @@ impl Timeline {
         Some(sum)
     }
 
-    /// Returns about how many have, as if those of each phase were evenly spread.
-    pub(crate) fn failed_about(&self, began: u64, time: &Range<u64>) -> u32 {
-        let shares = self.0.iter().map(|phase| share_of(phase.failed, &phase.span(began), time));
-        shares.fold(0, u32::saturating_add)
+    /// Returns whether enough have for a problem. Those of each phase are taken to be evenly spread.
+    pub(crate) fn have_many_failed(&self, began: u64, time: &Range<u64>) -> bool {
+        let share = |phase: &Phase| share_of(phase.failed, &phase.span(began), time);
+        let failed = self.0.iter().map(share).fold(0, u32::saturating_add);
+        failed >= FAILING_ATTEMPTS && self.0.iter().any(|phase| phase.has_turned_many_away() && share(phase) > 0)
     }
 }
 
@@ -114,7 +125,7 @@ impl Phase {
     }
 
     fn has_turned_many_away(&self) -> bool {
-        !self.booked && self.failed >= FAILING_ATTEMPTS
+        !self.booked && self.many
     }
 
     fn joined(self, other: Self) -> Self {
@@ -123,6 +134,7 @@ impl Phase {
             to: self.to.max(other.to),
             booked: self.booked || other.booked,
             failed: self.failed.saturating_add(other.failed),
+            many: self.many || other.many,
         }
     }
 }
@@ -144,11 +156,14 @@ mod tests {
 
     /// Returns the timeline in which two attempts fail in each of the first `seconds`, and a booking succeeds in some.
     fn timeline(seconds: u64, books: impl Fn(u64) -> bool) -> Timeline {
-        let mut timeline = Timeline::default();
+        let (mut timeline, mut in_a_row) = (Timeline::default(), 0);
         for second in 0..seconds {
+            in_a_row += 2;
             timeline.note_failures(0, second * 1_000, 2);
+            timeline.note_streak(in_a_row);
             if books(second) {
                 timeline.note_booking(0, second * 1_000);
+                in_a_row = 0;
             }
         }
         timeline
@@ -167,7 +182,17 @@ mod tests {
     fn the_attempts_between_two_phases_of_bookings_are_counted_and_those_in_a_part_of_that_time_are_estimated() {
         let timeline = timeline(100, |second| !(20..70).contains(&second));
         assert_eq!(timeline.failed_in(0, &(20_000..70_000)), Some(102));
-        assert_eq!((timeline.failed_in(0, &(20_000..40_000)), timeline.failed_about(0, &(20_000..40_000))), (None, 40));
+        assert_eq!(timeline.failed_in(0, &(20_000..40_000)), None);
+        assert_eq!([29_000, 30_000].map(|end| timeline.have_many_failed(0, &(20_000..end))), [false, true]);
+    }
+
+    /// Regression test: pages went around a gateway, and were told elsewhere that their seats were taken.
+    #[test]
+    fn attempts_that_do_not_count_as_failed_in_a_row_are_no_problem_however_many() {
+        let mut timeline = Timeline::default();
+        timeline.note_failures(0, 0, 500);
+        timeline.note_streak(19);
+        assert!(!timeline.have_many_failed(0, &(0..60_000)));
     }
 
     #[test]
@@ -195,7 +220,7 @@ mod tests {
 
     #[test]
     fn a_phase_that_ends_before_it_begins_counts_for_nothing() {
-        let timeline = Timeline(vec![Phase { from: u32::MAX, to: 0, booked: true, failed: u32::MAX }]);
-        assert_eq!((booked(&timeline), timeline.failed_about(u64::MAX, &(0..u64::MAX))), (vec![], 0));
+        let timeline = Timeline(vec![Phase { from: u32::MAX, to: 0, booked: true, failed: u32::MAX, many: true }]);
+        assert_eq!((booked(&timeline), timeline.have_many_failed(u64::MAX, &(0..u64::MAX))), (vec![], false));
     }
 }

@@ -85,7 +85,7 @@ struct Gateway {
     status: Status,
     conditions: Vec<Incident>,
     booked: Option<u64>,
-    went_around: Option<u64>,
+    failed_in_a_row: u32,
     is_simulated: bool,
     is_undecided: bool,
 }
@@ -104,7 +104,7 @@ impl Gateway {
             status,
             conditions: Vec::new(),
             booked: None,
-            went_around: None,
+            failed_in_a_row: 0,
             is_simulated: false,
             is_undecided: false,
         }
@@ -122,7 +122,7 @@ impl Gateway {
             attempts: Some(Attempts {
                 failed,
                 succeeded_at: self.booked.map(second),
-                went_around_at: self.went_around.map(second),
+                failed_in_a_row: self.failed_in_a_row,
             }),
             now: second(at),
             now_ms: at * 1_000,
@@ -272,23 +272,14 @@ fn a_stop_has_a_timeline_from_its_beginning_although_it_is_found_later_and_the_p
     }
     gateway.at(25, &[STOPPED, DOWN], 0);
 
+    gateway.failed_in_a_row = 20;
     let changed = gateway.at(30, &[STOPPED, DOWN], 8);
     let expected = json!([
         { "from": 1, "to": 1, "booked": false, "failed": 2 },
         { "from": 2, "to": 2, "booked": true, "failed": 0 },
-        { "from": 4, "to": 10, "booked": false, "failed": 12 },
+        { "from": 4, "to": 10, "booked": false, "failed": 12, "many": true },
     ]);
     assert_eq!((json!(changed[0].timeline), &changed[1].timeline), (expected, &None));
-}
-
-#[test]
-fn a_taken_seat_elsewhere_counts_like_a_booking_in_a_stop_but_not_while_bookings_fail() {
-    for (problem, is_booked) in [(STOPPED, true), (FAILING, false)] {
-        let mut gateway = Gateway::new();
-        gateway.at(21, &[problem], 0);
-        gateway.went_around = Some(22);
-        assert_eq!(json!(gateway.at(23, &[problem], 1)[0].timeline).to_string().contains("true"), is_booked);
-    }
 }
 
 #[test]

@@ -188,8 +188,8 @@ impl Observer {
         if let Some(record) = &mut self.record {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
-            let went_around_at = self.run.ledger.went_around_at();
-            record.follow(&Review { status, attempts, booked_at, went_around_at, lost_gateways: lost.collect(), now });
+            let failed_in_a_row = self.run.ledger.failed_in_a_row();
+            record.follow(&Review { status, attempts, booked_at, failed_in_a_row, lost_gateways: lost.collect(), now });
         }
     }
 

@@ -44,8 +44,8 @@ pub struct Review<'a> {
     pub attempts: Attempts,
     /// When a booking last succeeded through any gateway.
     pub booked_at: Option<Timestamp>,
-    /// See [`monitor::Ledger::went_around_at`].
-    pub went_around_at: Option<Timestamp>,
+    /// See [`monitor::Ledger::failed_in_a_row`].
+    pub failed_in_a_row: u32,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
     pub now: Timestamp,
@@ -129,7 +129,7 @@ impl Record {
             attempts: Some(status_record::Attempts {
                 failed: review.attempts.failed,
                 succeeded_at: review.booked_at,
-                went_around_at: review.went_around_at,
+                failed_in_a_row: review.failed_in_a_row,
             }),
             now: review.now,
             now_ms,
@@ -213,7 +213,7 @@ mod tests {
             status,
             attempts: Attempts::default(),
             booked_at: None,
-            went_around_at: None,
+            failed_in_a_row: 0,
             lost_gateways: Vec::new(),
             now: second(at),
         }

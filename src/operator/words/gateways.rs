@@ -16,10 +16,12 @@ impl GatewayTrouble {
         let text = maintenance();
         let nodes = Severity::of(status);
         let say = |words: Counted<1>, origins: &[String]| Some(words.of(origins.len()).fill([&hosts(origins)?]));
+        // That a gateway reaches no node says as much.
+        let stopped = hosts(self.stopped.as_slice()).filter(|_| self.without_nodes != self.stopped.as_slice());
         let sentences = [
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
-            hosts(self.stopped.as_slice()).map(|host| record().stopped_at_gateway.fill([&host])),
+            stopped.map(|host| record().stopped_at_gateway.fill([&host])),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
@@ -89,10 +91,13 @@ mod tests {
     }
 
     #[test]
-    fn the_one_gateway_at_which_bookings_have_stopped_is_named() {
+    fn the_one_gateway_at_which_bookings_have_stopped_is_named_once() {
         let trouble = GatewayTrouble { stopped: Some("https://b".into()), ..GatewayTrouble::default() };
-        let sentence = english(|| trouble.sentence(&failing_bookings()).unwrap_or_default());
-        assert_eq!(sentence, "Bookings have stopped at gateway b.");
+        let blind = GatewayTrouble { without_nodes: vec!["https://b".into()], ..trouble.clone() };
+        assert_eq!(
+            [trouble, blind].map(|trouble| english(|| trouble.sentence(&failing_bookings()).unwrap_or_default())),
+            ["Bookings have stopped at gateway b.", "Gateway b reaches no node."]
+        );
     }
 
     #[test]

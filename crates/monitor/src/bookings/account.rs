@@ -57,7 +57,7 @@ impl Ledger {
     pub fn account(&self) -> Account {
         Account {
             succeeded_at: self.succeeded_here_at,
-            failed_in_a_row: self.streak.weight().saturating_add(self.explained.weight()),
+            failed_in_a_row: self.failed_in_a_row(),
             failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
             unserved: self.repetitions.in_question(),
             served: self.answers.clone(),

@@ -137,5 +137,5 @@ fn a_gateway_that_reaches_no_node_hears_that_another_has_answered_the_bookings_w
         first.hear(&[other.account()], blind.status());
         assert_eq!(first.review(second(at)).failing_nodes, [].into());
     }
-    assert_eq!((first.went_around_at(), first.account().failed_in_a_row), (Some(second(59)), 0));
+    assert_eq!(first.failed_in_a_row(), 0);
 }

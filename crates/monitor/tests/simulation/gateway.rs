@@ -206,7 +206,7 @@ impl Gateway {
         let succeeded_at =
             accounts.iter().map(|account| account.succeeded_at).fold(self.ledger.succeeded_here_at(), Option::max);
         self.booked_anywhere_at = self.booked_anywhere_at.max(succeeded_at);
-        let attempts = Attempts { failed: failed as u32, succeeded_at, went_around_at: self.ledger.went_around_at() };
+        let attempts = Attempts { failed: failed as u32, succeeded_at, failed_in_a_row: self.ledger.failed_in_a_row() };
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
             watched.follow_check(now);

@@ -18,11 +18,14 @@ fn record(origin: &str, entries: &[Entry], last_booking: Option<u64>) -> Replica
 /// Returns an entry in which so many attempts `fail` every second, and bookings succeed in some seconds.
 fn entry((kind, began, ended): Fact, fail: u32, booked: impl IntoIterator<Item = u64>) -> Entry {
     let booked: Vec<u64> = booked.into_iter().collect();
-    let mut timeline = Timeline::default();
+    let (mut timeline, mut in_a_row) = (Timeline::default(), 0);
     for second in began..ended {
+        in_a_row += fail;
         timeline.note_failures(began * 1_000, second * 1_000, fail);
+        timeline.note_streak(in_a_row);
         if booked.contains(&second) {
             timeline.note_booking(began * 1_000, second * 1_000);
+            in_a_row = 0;
         }
     }
 
@@ -268,4 +271,17 @@ fn the_attempts_that_were_repeated_elsewhere_in_the_first_seconds_of_a_stop_are_
 fn a_page_does_not_list_its_own_name_for_a_stop_at_one_gateway_in_the_moment_after_its_end() {
     let shared = history(&[&record("a", &[entry((Stopped, 900, 999), 5, [])], None), &record("b", &[], None)]);
     assert_eq!(shared.with_browser(&[Incident::new(FailingBookings, Vec::new(), 900_000)]).open().count(), 0);
+}
+
+#[test]
+fn of_failing_bookings_and_a_stop_at_one_gateway_the_later_is_the_cause_and_the_earlier_the_beginning() {
+    for (first, later) in [(Stopped, FailingBookings), (FailingBookings, Stopped)] {
+        let entries = [entry((first, 900, NOW), 2, []), entry((later, 950, NOW), 2, [])];
+        let shared = history(&[&record("a", &entries, None), &record("b", &[], None)]);
+
+        let observations = shared.observations(&words("a b c"), None, NOW * 1_000, Timestamp::from_millis(500_000));
+        let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
+        let failures = experience.failures.map(|failures| (failures.since.as_millis(), failures.is_stop_at_gateway));
+        assert_eq!(failures, Some((400_000, later == Stopped)));
+    }
 }

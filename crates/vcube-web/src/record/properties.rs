@@ -158,7 +158,7 @@ impl Gateway {
             status,
             attempts: Attempts::default(),
             booked_at: None,
-            went_around_at: None,
+            failed_in_a_row: 0,
             lost_gateways: Vec::new(),
             now,
         });
