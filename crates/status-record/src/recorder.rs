@@ -276,10 +276,14 @@ impl Recorder {
             return Some((self.recent.failed_at().unwrap_or(began), None));
         }
 
+        // A gateway hears of a success at another one a moment later, when the next failures may have begun.
+        let is_its_end = |at: &u64| key == Key::FailingBookings && at + END_SHOWS_WITHIN_MS >= cleared;
+        let resumed = open.resumed.or(moment.booked_ms().filter(is_its_end));
+
         let is_back = |node: &NodeStatus| node.contact.answers() && node.excused.iter().all(|one| one.key != key);
         // Another cluster may have taken the place of one that has stopped.
         let has_recovered = status.answering() > 0 && key.nodes().iter().all(|node| is_back(&status.nodes[*node]));
-        Some((open.resumed.unwrap_or(cleared).min(cleared), has_recovered.then_some(End::Recovered)))
+        Some((resumed.unwrap_or(cleared).min(cleared), has_recovered.then_some(End::Recovered)))
     }
 }
 

@@ -302,7 +302,7 @@ fn a_stop_names_every_node_that_was_lost_and_ends_with_the_first_booking_shortly
 
 #[test]
 fn failing_bookings_end_with_a_success_or_else_with_the_last_attempt() {
-    for (booked, ended) in [(Some(40), 40), (Some(5), 26), (None, 26)] {
+    for (booked, ended) in [(Some(40), 40), (Some(39), 39), (Some(30), 40), (Some(5), 26), (None, 26)] {
         let mut gateway = Gateway::new();
         gateway.at(25, &[FAILING], 20);
         gateway.at(26, &[FAILING], 1);
