@@ -199,12 +199,13 @@ impl Ledger {
     fn hear_of_served(&mut self, booking: u64, node: usize) {
         for failed in self.repetitions.take(booking) {
             // Other gateways do not say how, but without any success since, its seat was taken.
-            let was_taken = self.succeeded_at < Some(failed.began);
+            let was_taken = self.succeeded_at < Some(failed.attempt.began);
             if let Some(row) = failed.row.filter(|_| was_taken) {
-                self.streak_of(row).forgive(failed.at);
+                self.streak_of(row).forgive(failed.attempt, failed.at);
+                self.repetitions.note_answer(failed.at);
             }
             // An attempt that was lost to an outage may end long after that.
-            if failed.is_fault_of_node && failed.node != node && failed.began > self.outage_at {
+            if failed.is_fault_of_node && failed.node != node && failed.attempt.began > self.outage_at {
                 self.suspects.entry(failed.node).or_default().contrast(&failed, was_taken);
             }
         }
@@ -312,8 +313,8 @@ impl Ledger {
         }
 
         let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else { return };
-        let (began, follows) = (attempt.began, self.repetitions.last_answer_until(attempt.began));
-        self.repetitions.note_failure(Unserved { booking, node, began, follows, at: now, row, is_fault_of_node });
+        let follows = self.repetitions.last_answer_until(attempt.began);
+        self.repetitions.note_failure(Unserved { booking, node, attempt, follows, at: now, row, is_fault_of_node });
         // It may also end after the one that has taken its place.
         if let Some(other) = self.repetitions.served_by(booking) {
             self.hear_of_served(booking, other);
@@ -399,7 +400,8 @@ fn is_gone(index: usize, status: &Status) -> bool {
     node.is_gone() || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
 }
 
-fn has_other_problem(index: usize, status: &Status) -> bool {
+/// Returns whether what travellers meet with at a node is not held against it.
+pub(crate) fn has_other_problem(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return true };
 
     // A follower passes bookings on to its leader.

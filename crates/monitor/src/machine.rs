@@ -2,6 +2,7 @@
 
 use failover::{Maintenance, Timestamp, sort};
 
+use crate::bookings::has_other_problem;
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
@@ -362,9 +363,9 @@ impl Monitor {
             self.tracks.experience.telling_success().is_some_and(|at| self.lookout.now.since(at) <= FAILING_FOR);
         let takes_bookings = |node: usize| {
             let tracks = &self.tracks.nodes[node];
-            // What travellers meet with at these is not held against them, so their record proves nothing.
-            let is_excused = self.evidence[node].is_planned() || tracks.lagging.problem().is_some();
-            let may_fail_too = is_excused && !self.tracks.experience.failing_nodes.is_empty();
+            // That a node is not blamed proves nothing while it is excused.
+            let may_fail_too =
+                !self.tracks.experience.failing_nodes.is_empty() && has_other_problem(node, &self.status);
             let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() && !may_fail_too };
             let serves = serves && !self.evidence[node].has_erred() && !self.evidence[node].has_dropped_out();
             serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))

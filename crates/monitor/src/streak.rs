@@ -9,6 +9,9 @@ use crate::policy::{
 };
 use crate::{Attempt, Outcome};
 
+/// How many moments with failed attempts a streak remembers. Those of a minute are enough to take any back.
+const MOST_MOMENTS: usize = 256;
+
 /// So many attempts have failed, and none has succeeded, that bookings count as failing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Failures {
@@ -30,6 +33,8 @@ pub struct Streak {
     sent: Timestamp,
     first: Timestamp,
     last: Timestamp,
+    /// Until they are a problem: for each moment at which some have ended, how many, and when the first of those was sent.
+    moments: BTreeMap<Timestamp, (u32, Timestamp)>,
     /// It is long enough to be a problem.
     is_long: bool,
 }
@@ -58,6 +63,9 @@ impl Streak {
         if self.attempts == 0 && !self.is_long {
             self.sent = attempt.began;
             self.first = now;
+        }
+        if !self.is_long {
+            self.moments.entry(now).or_insert((0, attempt.began)).0 += 1;
         }
         self.attempts = self.attempts.saturating_add(1);
         self.unanswered = self.unanswered.saturating_add(u32::from(attempt.outcome == Outcome::Unanswered));
@@ -91,18 +99,25 @@ impl Streak {
         }
     }
 
-    /// Takes back an attempt that has failed `at` this time, because another node has found its seat taken.
-    pub fn forgive(&mut self, at: Timestamp) {
-        if self.is_long || at < self.first {
-            return;
+    /// Takes back an attempt that has failed `at` this time, because another node has found its seat taken. Other gateways say so
+    /// only after seconds, so the streak then begins with the first attempt that remains.
+    pub fn forgive(&mut self, attempt: Attempt, at: Timestamp) {
+        let Some((count, _)) = self.moments.get_mut(&at).filter(|_| !self.is_long) else { return };
+        *count -= 1;
+        if *count == 0 {
+            self.moments.remove(&at);
         }
 
+        let Some((first, (_, sent))) = self.moments.first_key_value() else { return *self = Self::default() };
+        (self.first, self.sent) = (*first, *sent);
         self.attempts = self.attempts.saturating_sub(1);
-        self.weight = self.weight.min(self.attempts);
-        self.unanswered = self.unanswered.min(self.attempts);
-        if self.attempts == 0 {
-            *self = Self::default();
+        self.unanswered = self.unanswered.saturating_sub(u32::from(attempt.outcome == Outcome::Unanswered));
+
+        let tries = self.by_order.remove(&attempt.order).unwrap_or(1);
+        if tries > 1 {
+            self.by_order.insert(attempt.order, tries - 1);
         }
+        self.weight = self.weight.saturating_sub(u32::from(tries <= ATTEMPTS_OF_ONE_ORDER));
     }
 
     /// Records that a booking has succeeded at this time, through any gateway.
@@ -116,6 +131,11 @@ impl Streak {
     pub fn review(&mut self, everywhere: u32, now: Timestamp) {
         if now.since(self.last) >= FAILING_IS_FORGOTTEN_AFTER {
             *self = Self::default();
+        }
+
+        // One order may be repeated for ever without being a problem.
+        while self.moments.len() > MOST_MOMENTS {
+            self.moments.pop_first();
         }
 
         let are_many = self.attempts > 0 && self.weight.max(everywhere) >= FAILING_ATTEMPTS;

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use failover::Timestamp;
 
+use crate::Attempt;
 use crate::policy::REPEATED_WITHIN;
 
 /// How many times are kept at which bookings have had their answers.
@@ -18,7 +19,7 @@ const MOST_IN_QUESTION: usize = 32;
 pub struct Unserved {
     pub booking: u64,
     pub node: usize,
-    pub began: Timestamp,
+    pub attempt: Attempt,
     /// When a booking last had its answer before it began.
     pub follows: Option<Timestamp>,
     pub at: Timestamp,

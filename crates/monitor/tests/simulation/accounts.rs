@@ -139,3 +139,16 @@ fn a_gateway_that_reaches_no_node_hears_that_another_has_answered_the_bookings_w
     }
     assert_eq!(first.failed_in_a_row(), 0);
 }
+
+/// Regression test: bookings "were failing" while everybody was told in a second, through another gateway, that the seat was taken.
+#[test]
+fn attempts_that_hang_are_no_streak_although_another_gateway_says_only_after_seconds_that_it_has_answered_them() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 4..60 {
+        ledger.count(&[0, 2].map(|node| (node, keyed(at, Outcome::Unanswered))), page.status(), second(at));
+        ledger.hear(&[Account { served: vec![(at - 3, 1)], ..Account::default() }], page.status());
+        assert_eq!(ledger.review(second(at)).failures, None, "at {at} s");
+    }
+    assert_eq!(Vec::from_iter(ledger.review(second(60)).failing_nodes.into_keys()), [0, 2]);
+}

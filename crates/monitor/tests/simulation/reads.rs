@@ -1,8 +1,8 @@
 //! What a gateway concludes from the reads that precede a booking.
 
-use monitor::{Ledger, Read, ReadOutcome};
+use monitor::{Bookings, Experience, Failing, Ledger, Observation, Read, ReadOutcome};
 
-use crate::cluster::Defect::Killed;
+use crate::cluster::Defect::{CannotReach, Killed};
 use crate::ledger::{blamed_after, second};
 use crate::rules::after;
 
@@ -81,4 +81,14 @@ fn one_late_read_does_not_end_the_problem_of_another_node() {
     }
     ledger.count_read(0, Read::Seats, ReadOutcome::ServedLate, page.status(), second(11));
     assert_eq!(blamed_after(&mut ledger, &page, (11, 11), &[]), [1]);
+}
+
+/// Regression test: "Bookings continue" while no node served the seats, because one was excused by its link to the leader.
+#[test]
+fn a_node_whose_failures_would_be_excused_does_not_show_that_people_can_book() {
+    let mut page = after(30, &[(1, CannotReach(0))]);
+    page.gateways.clear();
+    let failing_nodes = [0, 2].map(|node| (node, Failing::CallsOfGateway)).into();
+    page.hear(vec![Observation::Bookings(Experience { failing_nodes, ..Experience::default() })]);
+    assert_eq!(page.status().bookings, Bookings::Unknown);
 }
