@@ -109,7 +109,7 @@ pub const STABLE_AFTER: Duration = secs(60);
 
 /// A booking that ends this soon after a failure may have been made before it.
 pub const BOOKING_TAKES: Duration = Duration::from_millis(500);
-/// For this time, a booking shows that a backend works which reports nothing.
+/// For this time, a booking shows that a backend works which reports nothing, or that travellers go around a gateway.
 pub const BOOKING_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
 /// more than a traveller's mistakes.
