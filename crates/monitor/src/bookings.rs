@@ -197,18 +197,28 @@ impl Ledger {
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
     fn hear_of_served(&mut self, booking: u64, node: usize) {
-        for failed in self.repetitions.take(booking) {
+        for failed in self.forgive(booking) {
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.attempt.began);
-            if let Some(row) = failed.row.filter(|_| was_taken) {
-                self.streak_of(row).forgive(failed.attempt, failed.at);
-                self.repetitions.note_answer(failed.at);
-            }
             // An attempt that was lost to an outage may end long after that.
             if failed.is_fault_of_node && failed.node != node && failed.attempt.began > self.outage_at {
                 self.suspects.entry(failed.node).or_default().contrast(&failed, was_taken);
             }
+            if was_taken {
+                self.repetitions.note_answer(failed.at);
+            }
         }
+    }
+
+    /// Takes the failed attempts of a booking that has had its answer out of their streaks, and returns them.
+    fn forgive(&mut self, booking: u64) -> Vec<Unserved> {
+        let attempts = self.repetitions.take(booking);
+        for failed in &attempts {
+            if let Some(row) = failed.row {
+                self.streak_of(row).forgive(failed.attempt, failed.at);
+            }
+        }
+        attempts
     }
 
     const fn streak_of(&mut self, row: Row) -> &mut Streak {
@@ -337,10 +347,11 @@ impl Ledger {
     /// Records that a node has given a booking its answer, which is a contrast to the nodes that have failed it.
     fn serve(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.repetitions.note_answer(now);
-        if let Some(booking) = booking
-            && self.repetitions.note_served(booking, node)
-        {
+        let Some(booking) = booking else { return };
+        if self.repetitions.note_served(booking, node) {
             self.hear_of_served(booking, node);
+        } else {
+            self.forgive(booking);
         }
     }
 }

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use failover::Timestamp;
 
 use crate::policy::{
-    ATTEMPTS_OF_ONE_ORDER, BOOKING_TAKES, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, TELLING_ATTEMPTS,
+    ATTEMPTS_OF_ONE_ORDER, BOOKING_TAKES, COMPARED_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER,
+    TELLING_ATTEMPTS,
 };
 use crate::{Attempt, Outcome};
 
@@ -33,10 +34,20 @@ pub struct Streak {
     sent: Timestamp,
     first: Timestamp,
     last: Timestamp,
-    /// Until they are a problem: for each moment at which some have ended, how many, and when the first of those was sent.
-    moments: BTreeMap<Timestamp, (u32, Timestamp)>,
+    /// Those that have ended at each moment, until they are a problem.
+    moments: BTreeMap<Timestamp, Moment>,
+    /// Some were taken back, so the latest may be too.
+    has_forgiven: bool,
     /// It is long enough to be a problem.
     is_long: bool,
+}
+
+#[derive(Debug)]
+struct Moment {
+    attempts: u32,
+    unanswered: u32,
+    /// When the first of them was sent.
+    sent: Timestamp,
 }
 
 impl Streak {
@@ -64,11 +75,14 @@ impl Streak {
             self.sent = attempt.began;
             self.first = now;
         }
+        let unanswered = u32::from(attempt.outcome == Outcome::Unanswered);
         if !self.is_long {
-            self.moments.entry(now).or_insert((0, attempt.began)).0 += 1;
+            let moment = self.moments.entry(now).or_insert(Moment { attempts: 0, unanswered: 0, sent: attempt.began });
+            moment.attempts += 1;
+            moment.unanswered += unanswered;
         }
         self.attempts = self.attempts.saturating_add(1);
-        self.unanswered = self.unanswered.saturating_add(u32::from(attempt.outcome == Outcome::Unanswered));
+        self.unanswered = self.unanswered.saturating_add(unanswered);
         self.last = now;
 
         if self.weight < FAILING_ATTEMPTS {
@@ -102,16 +116,23 @@ impl Streak {
     /// Takes back an attempt that has failed `at` this time, because another node has found its seat taken. Other gateways say so
     /// only after seconds, so the streak then begins with the first attempt that remains.
     pub fn forgive(&mut self, attempt: Attempt, at: Timestamp) {
-        let Some((count, _)) = self.moments.get_mut(&at).filter(|_| !self.is_long) else { return };
-        *count -= 1;
-        if *count == 0 {
+        let Some(moment) = self.moments.get_mut(&at).filter(|_| !self.is_long) else { return };
+        let unanswered = u32::from(attempt.outcome == Outcome::Unanswered);
+        moment.attempts -= 1;
+        moment.unanswered = moment.unanswered.saturating_sub(unanswered);
+        if moment.attempts == 0 {
             self.moments.remove(&at);
         }
 
-        let Some((first, (_, sent))) = self.moments.first_key_value() else { return *self = Self::default() };
-        (self.first, self.sent) = (*first, *sent);
+        let Some(((first, oldest), (last, _))) = self.moments.first_key_value().zip(self.moments.last_key_value())
+        else {
+            *self = Self::default();
+            return;
+        };
+        (self.sent, self.first, self.last) = (oldest.sent, *first, *last);
         self.attempts = self.attempts.saturating_sub(1);
-        self.unanswered = self.unanswered.saturating_sub(u32::from(attempt.outcome == Outcome::Unanswered));
+        self.unanswered = self.unanswered.saturating_sub(unanswered);
+        self.has_forgiven = true;
 
         let tries = self.by_order.remove(&attempt.order).unwrap_or(1);
         if tries > 1 {
@@ -138,8 +159,16 @@ impl Streak {
             self.moments.pop_first();
         }
 
-        let are_many = self.attempts > 0 && self.weight.max(everywhere) >= FAILING_ATTEMPTS;
-        let are_telling = self.unanswered >= TELLING_ATTEMPTS;
+        let (mut weight, mut unanswered) = (self.weight.max(everywhere), self.unanswered);
+        if self.has_forgiven {
+            for (_, latest) in self.moments.range(now.saturating_sub(COMPARED_WITHIN)..) {
+                weight = weight.saturating_sub(latest.attempts);
+                unanswered = unanswered.saturating_sub(latest.unanswered);
+            }
+        }
+
+        let are_many = self.attempts > 0 && weight >= FAILING_ATTEMPTS;
+        let are_telling = unanswered >= TELLING_ATTEMPTS;
         self.is_long |= (are_many || are_telling) && self.last.since(self.first) >= FAILING_FOR;
     }
 }

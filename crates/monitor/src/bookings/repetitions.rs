@@ -79,8 +79,11 @@ impl Repetitions {
 
     /// Removes the failed attempts of a booking, and returns them.
     pub fn take(&mut self, booking: u64) -> Vec<Unserved> {
-        let attempts = self.unserved.iter().copied().filter(|failed| failed.booking == booking).collect();
-        self.unserved.retain(|failed| failed.booking != booking);
+        let mut attempts = Vec::new();
+        self.unserved.retain(|failed| {
+            attempts.extend((failed.booking == booking).then_some(*failed));
+            failed.booking != booking
+        });
         attempts
     }
 

@@ -145,6 +145,9 @@ fn a_gateway_that_reaches_no_node_hears_that_another_has_answered_the_bookings_w
 fn attempts_that_hang_are_no_streak_although_another_gateway_says_only_after_seconds_that_it_has_answered_them() {
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 0, 0);
+    let never_repeated = (0, keyless(4, Outcome::Failed));
+    ledger.count(&[never_repeated], page.status(), second(4));
+
     for at in 4..60 {
         ledger.count(&[0, 2].map(|node| (node, keyed(at, Outcome::Unanswered))), page.status(), second(at));
         ledger.hear(&[Account { served: vec![(at - 3, 1)], ..Account::default() }], page.status());

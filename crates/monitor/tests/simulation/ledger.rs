@@ -395,3 +395,22 @@ fn a_booking_that_is_found_taken_has_not_failed_even_if_no_node_is_to_blame_for_
     }
     assert_eq!(ledger.review(second(60)).failures, None);
 }
+
+#[test]
+fn a_booking_has_not_failed_if_a_node_finds_its_seat_taken_at_the_second_try() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    blamed_after(&mut ledger, &page, (1, 1), &[(0, Outcome::Failed), (1, Outcome::Failed), (0, Outcome::Taken)]);
+    assert_eq!(ledger.failed_in_a_row(), 0);
+}
+
+#[test]
+fn a_failure_of_one_second_does_not_become_a_long_one_through_a_later_attempt_whose_seat_is_taken() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    let of_blip = (0..30).map(|order| (0, Attempt { order, ..keyless(1, Outcome::Failed) }));
+    ledger.count(&Vec::from_iter(of_blip), page.status(), second(1));
+
+    blamed_after(&mut ledger, &page, (20, 20), &[(0, Outcome::Failed), (1, Outcome::Taken)]);
+    assert_eq!(ledger.review(second(30)).failures, None);
+}
