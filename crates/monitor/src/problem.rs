@@ -73,7 +73,7 @@ pub enum Fault {
     },
     /// No node can take a booking.
     Stopped,
-    /// The nodes seem to work, but no booking succeeds.
+    /// The nodes seem to work, but no booking succeeds. See [`crate::Failures`] for the fields.
     FailingBookings {
         attempts: u32,
         is_stop_at_gateway: bool,
