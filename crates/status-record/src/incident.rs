@@ -156,7 +156,7 @@ pub struct Incident {
     /// Others have failed at a gateway that was blind for longer, and it is not known how many of them in this time.
     pub has_uncounted_attempts: bool,
     pub impact: Impact,
-    /// When its gateway has seen bookings succeed and fail, for the kinds that [have that](Kind::has_timeline).
+    /// Of a stop, failing bookings or a lost gateway: when the gateway that recorded it has seen bookings succeed and fail.
     pub timeline: Option<Timeline>,
     /// Some earlier versions say instead how long after its beginning the first one has succeeded.
     pub booked_after_ms: Option<u64>,
