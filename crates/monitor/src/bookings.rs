@@ -18,6 +18,7 @@ use crate::suspect::Suspect;
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
 pub use account::{Account, Standing, Verdict};
 pub(crate) use repetitions::Unserved;
+pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
 
 /// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.

@@ -59,7 +59,7 @@ mod tracks;
 mod unlisted;
 
 pub use advice::{Advice, Remedy};
-pub use bookings::{Account, Attempt, Experience, Ledger, Outcome, Standing, Verdict};
+pub use bookings::{Account, Attempt, Experience, Ledger, Outcome, Standing, Verdict, remember};
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names, of_other_cluster};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};

@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 
+use monitor::remember;
+
 use crate::Timeline;
 
 /// How many moments with failed attempts are remembered, and how many seconds with bookings.
@@ -20,10 +22,10 @@ impl Recent {
     /// Takes how many attempts have `failed` since the last call, and when a booking last succeeded.
     pub fn note(&mut self, failed: u32, booked_ms: Option<u64>, now_ms: u64) {
         if failed > 0 {
-            remember(&mut self.failures, (now_ms, failed));
+            remember(&mut self.failures, (now_ms, failed), REMEMBERED);
         }
         if let Some(at) = booked_ms.filter(|at| self.bookings.back().is_none_or(|last| *at >= last + 1_000)) {
-            remember(&mut self.bookings, at);
+            remember(&mut self.bookings, at, REMEMBERED);
         }
     }
 
@@ -60,11 +62,4 @@ impl Recent {
     fn failures_since(&self, began: u64) -> impl Iterator<Item = (u64, u32)> {
         self.failures.iter().copied().filter(move |(at, _)| at + INEXACT_BY_MS >= began)
     }
-}
-
-fn remember<T>(recent: &mut VecDeque<T>, newest: T) {
-    if recent.len() == REMEMBERED {
-        recent.pop_front();
-    }
-    recent.push_back(newest);
 }

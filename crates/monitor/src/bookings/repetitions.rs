@@ -102,7 +102,8 @@ impl Repetitions {
     }
 }
 
-fn remember<T>(recent: &mut VecDeque<T>, newest: T, most: usize) {
+/// Adds the `newest` item, and drops the oldest one if there would be more than the `most`.
+pub fn remember<T>(recent: &mut VecDeque<T>, newest: T, most: usize) {
     if recent.len() == most {
         recent.pop_front();
     }
