@@ -82,10 +82,10 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// Of a stop, failing bookings or a lost gateway: when they have succeeded and failed. Earlier versions do not say.
+    /// Of a stop, failing bookings or a lost gateway: when bookings have succeeded and failed. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeline: Option<Timeline>,
-    /// Some of those say instead how long after the beginning the first one has succeeded.
+    /// Only in entries of some earlier versions: how long after the beginning the first booking has succeeded.
     #[serde(default, rename = "bookedAfterMs", skip_serializing_if = "Option::is_none")]
     pub booked_after_ms: Option<u64>,
     /// Of a node that was down or unreachable: another gateway has reached it all that time.

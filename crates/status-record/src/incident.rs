@@ -158,7 +158,7 @@ pub struct Incident {
     pub impact: Impact,
     /// Of a stop, failing bookings or a lost gateway: when the gateway that recorded it has seen bookings succeed and fail.
     pub timeline: Option<Timeline>,
-    /// Some earlier versions say instead how long after its beginning the first one has succeeded.
+    /// Only from some earlier versions: how long after its beginning the first booking has succeeded.
     pub booked_after_ms: Option<u64>,
     /// Of a stop that only the gateway of the travellers has had: its origin.
     pub gateway: Option<String>,

@@ -50,7 +50,7 @@ impl Timeline {
         }
     }
 
-    /// The same booking may be noted again and again.
+    /// Records that a booking has succeeded `at` this time. Recording it a second time changes nothing.
     pub fn note_booking(&mut self, began: u64, at: u64) {
         let Some(second) = second_of(began, at) else { return };
         let booking = Phase { from: second, to: second, booked: true, failed: 0, many: false };
@@ -106,7 +106,7 @@ impl Timeline {
         Some(sum)
     }
 
-    /// Returns whether enough have for a problem. Those of each phase are taken to be evenly spread.
+    /// Returns whether enough attempts have failed in a time for a problem. Those of each phase are taken to be evenly spread.
     pub(crate) fn have_many_failed(&self, began: u64, time: &Range<u64>) -> bool {
         let share = |phase: &Phase| share_of(phase.failed, &phase.span(began), time);
         let failed = self.0.iter().map(share).fold(0, u32::saturating_add);
