@@ -46,12 +46,12 @@ texts! {
         /// It follows the number of nodes that may fail. Value: a number of members.
         unlisted_in_doubt: Counted<1> =
             Counted {
-                one: t("{0} membre absent de la liste n’est pas compté, car rien ne confirme qu’il suit le leader."),
-                many: t("{0} membres absents de la liste ne sont pas comptés, car rien ne confirme qu’ils suivent le leader."),
+                one: t("{0} membre absent de la liste n’est pas compté, car rien ne confirme qu’il est stable et suit le leader."),
+                many: t("{0} membres absents de la liste ne sont pas comptés, car rien ne confirme qu’ils sont stables et suivent le leader."),
             },
             Counted {
-                one: t("{0} member outside the list is not counted, because nothing confirms that it keeps up with the leader."),
-                many: t("{0} members outside the list are not counted, because nothing confirms that they keep up with the leader."),
+                one: t("{0} member outside the list is not counted, because nothing confirms that it is stable and keeps up with the leader."),
+                many: t("{0} members outside the list are not counted, because nothing confirms that they are stable and keep up with the leader."),
             };
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
@@ -151,6 +151,9 @@ texts! {
         repair_link: Template<1> = t("Vérifiez le réseau entre {0}."), t("Check the network between {0}.");
         repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}, puis leurs journaux."),
             t("Check the network between {0} and {1}, then their logs.");
+        repair_own_gateway =
+            "Vérifiez le réseau entre la passerelle de cette page et les nœuds, qu’une autre passerelle atteint.",
+            "Check the network between this page’s gateway and the nodes, which another gateway reaches.";
         repair_gateway =
             "Vérifiez le réseau entre la passerelle des voyageurs et les nœuds, ou dirigez-les vers une autre passerelle.",
             "Check the network between the travellers’ gateway and the nodes, or send them to another gateway.";

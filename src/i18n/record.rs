@@ -12,6 +12,10 @@ texts! {
             t("Les réservations échouent\u{a0}: aucune n’a abouti depuis {0}"),
             t("Bookings are failing: none has succeeded for {0}");
         failed_in_a_row: Template<1> = t("{0} tentatives de suite ont échoué."), t("{0} attempts in a row have failed.");
+        cannot_load_departures = "Les voyageurs ne peuvent pas charger les départs.", "Travellers cannot load the departures.";
+        cannot_load_seats = "Les voyageurs ne peuvent pas charger les places.", "Travellers cannot load the seats.";
+        no_departures = "départs impossibles à charger", "the departures did not load";
+        no_seats = "places impossibles à charger", "the seats did not load";
         /// Value of these two: the host of a gateway.
         stopped_at_gateway: Template<1> =
             t("Les réservations sont arrêtées à la passerelle {0}."),

@@ -332,7 +332,6 @@ impl Driver {
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
-            has_booked: sources.has_booked(browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()
         };

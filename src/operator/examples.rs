@@ -2,7 +2,7 @@
 
 #![cfg(test)]
 
-use monitor::{Advice, Bookings, Fault, Key, Problem, Remedy, Sight, Status, Subject};
+use monitor::{Advice, Bookings, FailsAt, Fault, Key, Problem, Remedy, Sight, Status, Subject};
 
 use super::matrix::scene::Scene;
 use crate::api_service::Timestamp;
@@ -28,7 +28,7 @@ pub fn offline(has_network: bool) -> Status {
 pub fn failing_bookings() -> Status {
     let status = with_problems(&[(
         Key::FailingBookings,
-        Fault::FailingBookings { attempts: 7, is_stop_at_gateway: false },
+        Fault::FailingBookings { attempts: 7, at: FailsAt::Booking },
         Remedy::ReadLog,
     )]);
     changed(status, |status| status.bookings = Bookings::No)

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use leptos::prelude::location;
-use monitor::{BOOKING_COUNTS_FOR, Status};
+use monitor::Status;
 use serde_json::Value;
 use status_record::{History, Incident, Machines, Replica, Storage};
 
@@ -34,11 +34,6 @@ pub(crate) struct Sources {
 }
 
 impl Sources {
-    /// Returns whether a booking is recent enough to say something about the present.
-    pub fn has_booked(&self, now_ms: u64) -> bool {
-        self.last_booking_ms.is_some_and(|at| Duration::from_millis(now_ms.saturating_sub(at)) <= BOOKING_COUNTS_FOR)
-    }
-
     /// Returns whether there are records, and none can be read. Nobody would then hear of bookings that fail.
     pub fn are_unreadable(&self) -> bool {
         !self.gateways.is_empty() && self.gateways.iter().all(|(_, storage)| storage.is_none())
@@ -59,8 +54,6 @@ pub(crate) struct GatewayTrouble {
     pub are_records_unreadable: bool,
     /// They have given their records before, and now answer with something else.
     pub withholding: Vec<String>,
-    /// A booking has just succeeded through any of them.
-    pub has_booked: bool,
     /// Bookings have stopped at this one alone, and nobody books at the others.
     pub stopped: Option<String>,
 }
@@ -366,7 +359,6 @@ mod tests {
 
         let (_, sources) = records.merge(&["c".into()]);
         assert_eq!(sources.last_booking_ms, Some(2_000));
-        assert_eq!([32_000, 32_001].map(|now_ms| sources.has_booked(now_ms)), [true, false]);
         assert_eq!(sources.gateways[..2], [("a".into(), None), ("b".into(), Some(Storage::Disk))]);
         assert!(!sources.are_unreadable() && !Sources::default().are_unreadable());
 

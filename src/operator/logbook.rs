@@ -81,6 +81,7 @@ impl Recording {
             is_undecided: &is_undecided,
             is_simulated: &|problem| is_simulated(api, problem, &ids),
             attempts: None,
+            reads: None,
             now: api.now(),
             now_ms,
         };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::FailureReason;
 
 use crate::observation::is_own_error;
-use crate::{Bookings, Contact, Elsewhere, Fault, Group, Key, NodeStatus, Problem, Status};
+use crate::{Bookings, Contact, Elsewhere, Failing, FailsAt, Fault, Group, Key, NodeStatus, Problem, Status};
 
 /// Of those with the same stake, the most useful comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,6 +51,8 @@ pub struct Advice {
 }
 
 const FIND_CAUSE: Advice = Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() };
+/// The nodes work, as another gateway shows.
+const REPAIR_GATEWAY: Advice = Advice { remedy: Remedy::RepairLink, nodes: Vec::new(), problems: Vec::new() };
 
 /// What a remedy may win. The more important comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,6 +81,8 @@ struct Majority {
     is_dependable: bool,
     /// Bookings have stopped, and a node is there to confirm it.
     is_known_lost: bool,
+    /// The nodes that fail travellers' reads are named. Those of an older backend never are.
+    is_failing_node_named: bool,
     /// The members that do not answer are enough for a majority. It may be serving others, on the far side of a partition, where a
     /// router that rejects packets makes a node look dead.
     may_be_elsewhere: bool,
@@ -87,13 +91,14 @@ struct Majority {
 impl Status {
     /// Works out what to do. Nodes with the same fault and the same remedy share an entry.
     pub(crate) fn find_advice(&self) -> Vec<Advice> {
-        // While no node answers, there is no witness who could tell dead nodes from a broken way to them.
+        // While no node answers, only another gateway can tell dead nodes from a broken way to them.
         if self.bookings == Bookings::No && self.answering() == 0 {
             let is_any_checked = self.nodes.iter().any(|node| node.contact != Contact::Unchecked);
+            let run_elsewhere = self.nodes_where(|node| node.elsewhere.is_reached()).len() >= self.needed();
             let foreign: Vec<Problem> =
                 self.problems.iter().copied().filter(|problem| problem.fault == Fault::OtherCluster).collect();
             return is_any_checked
-                .then_some(FIND_CAUSE)
+                .then_some(if run_elsewhere { REPAIR_GATEWAY } else { FIND_CAUSE })
                 .into_iter()
                 .chain(for_groups(Remedy::CorrectList, &foreign))
                 .collect();
@@ -105,6 +110,8 @@ impl Status {
             can_elect: self.can_elect(),
             is_dependable: self.tolerance(&[]).is_some(),
             is_known_lost: self.is_stopped() && self.answering() > 0,
+            is_failing_node_named: self.problems.iter().any(fails_reads)
+                && self.nodes.iter().all(|node| node.reports_quorum),
             may_be_elsewhere: silent.len() + self.unlisted_down() >= self.needed(),
         };
 
@@ -121,11 +128,11 @@ impl Status {
         }
 
         if self.stops_recur && all.is_empty() {
-            all.push(FIND_CAUSE);
+            all.push(if self.was_last_stop_at_gateway { REPAIR_GATEWAY } else { FIND_CAUSE });
         }
 
         // Somebody may be working on these machines, so they come last. A node that answers may be unable to vote in their place.
-        if self.bookings == Bookings::No && all.iter().all(|advice| advice.remedy != Remedy::Wait) {
+        if self.may_lack_nodes() && all.iter().all(|advice| advice.remedy != Remedy::Wait) {
             let mut by_remedy: BTreeMap<Remedy, Vec<usize>> = BTreeMap::new();
             for node in self.nodes_where(is_stopped_for_maintenance) {
                 by_remedy.entry(self.remedy_for_absence(node, Fault::Down(None), majority)).or_default().push(node);
@@ -133,6 +140,13 @@ impl Status {
             all.extend(by_remedy.into_iter().map(|(remedy, nodes)| Advice { remedy, nodes, problems: Vec::new() }));
         }
         all
+    }
+
+    /// Returns whether nobody can book, and the nodes may be the cause.
+    fn may_lack_nodes(&self) -> bool {
+        let fault = self.problem(Key::FailingBookings).map(|problem| problem.fault);
+        let is_at_gateway = matches!(fault, Some(Fault::FailingBookings { at: FailsAt::Gateway, .. }));
+        self.is_stopped() || (self.bookings == Bookings::No && !is_at_gateway)
     }
 
     fn can_elect(&self) -> bool {
@@ -150,6 +164,7 @@ impl Status {
         Some(match (problem.key, problem.fault) {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
+            (_, Fault::FailingBookings { at: FailsAt::Read(_), .. }) if majority.is_failing_node_named => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
             (Key::Absent(node), _) if self.nodes[node].elsewhere.is_reached() && is_cut_off(node) => return None,
@@ -162,7 +177,7 @@ impl Status {
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader) => Remedy::RepairLink,
             (_, Fault::CutOff | Fault::LinkCut { .. }) => Remedy::RepairLink,
-            (_, Fault::FailingBookings { is_stop_at_gateway: true, .. }) => Remedy::RepairLink,
+            (_, Fault::FailingBookings { at: FailsAt::Gateway, .. }) => Remedy::RepairLink,
             (_, Fault::FailingBookings { .. } | Fault::FailingCalls(_) | Fault::Lagging { .. } | Fault::Slow(_)) => {
                 Remedy::ReadLog
             }
@@ -219,6 +234,10 @@ impl Status {
 
 fn for_groups(remedy: Remedy, problems: &[Problem]) -> impl Iterator<Item = Advice> + use<> {
     Group::all(problems).into_iter().map(move |Group { problems, nodes }| Advice { remedy, nodes, problems })
+}
+
+fn fails_reads(problem: &Problem) -> bool {
+    matches!(problem.fault, Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway))
 }
 
 fn is_stopped_for_maintenance(node: &NodeStatus) -> bool {

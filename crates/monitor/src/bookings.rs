@@ -5,6 +5,7 @@
 
 mod account;
 mod repetitions;
+mod shutout;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,7 @@ use failover::Timestamp;
 
 use crate::observation::finds_no_process;
 use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS};
-use crate::reads::{FailedReads, Read, ReadOutcome};
+use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
@@ -20,6 +21,8 @@ pub use account::{Account, Standing, Verdict};
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
+pub use shutout::ReadAccount;
+use shutout::Shutout;
 
 /// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +56,17 @@ impl Outcome {
     pub const fn is_failure(self) -> bool {
         !matches!(self, Self::Succeeded | Self::Taken)
     }
+}
+
+/// What a record takes of the attempts to book, or to read.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Attempts {
+    /// How many have failed since it last took them.
+    pub failed: u32,
+    /// When one last succeeded through any gateway.
+    pub succeeded_at: Option<Timestamp>,
+    /// See [`Ledger::failed_in_a_row`].
+    pub failed_in_a_row: u32,
 }
 
 /// What follows from the attempts.
@@ -102,6 +116,7 @@ pub struct Ledger {
     /// How many attempts in a row have failed at all gateways together.
     failed_everywhere: u32,
     reads: FailedReads,
+    shutout: Shutout,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
@@ -114,7 +129,12 @@ pub struct Ledger {
 impl Ledger {
     /// Continues bookings that were failing when an earlier run ended `at` this time, unless one has succeeded since.
     pub fn resume_failures(&mut self, at: Timestamp) {
-        self.streak = Streak::resumed(at);
+        self.streak = Streak::resumed(at, at);
+    }
+
+    /// Continues the same for travellers who got a kind of read from none of so many `nodes`.
+    pub fn resume_shutout(&mut self, read: Read, nodes: usize, at: Timestamp) {
+        self.shutout.resume(read, nodes, at);
     }
 
     /// Goes on blaming a node that failed bookings then, until any other gateway has a verdict on it.
@@ -147,13 +167,20 @@ impl Ledger {
     }
 
     /// Takes a read that has ended at a node. Call it before [`Self::count`], which forgets what another problem explains.
-    pub fn count_read(&mut self, node: usize, read: Read, outcome: ReadOutcome, status: &Status, now: Timestamp) {
-        match outcome {
-            ReadOutcome::Served => self.reads.serve(node, read),
-            ReadOutcome::ServedLate => self.reads.serve_late(node, read),
-            // An older backend may answer a route that it lacks with 500.
-            _ if !reports_quorum(node, status) => {}
-            ReadOutcome::Failed | ReadOutcome::Unanswered => self.reads.fail(node, read, outcome, now),
+    pub fn count_read(&mut self, node: usize, read: ReadAttempt, status: &Status, now: Timestamp) {
+        // An older backend may answer a route that it lacks with 500.
+        let is_telling = reports_quorum(node, status);
+        match read.outcome {
+            ReadOutcome::Served => self.reads.serve(node, read.kind),
+            ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
+            outcome if is_telling => self.reads.fail(node, read.kind, outcome, now),
+            ReadOutcome::Failed | ReadOutcome::Unanswered => {}
+        }
+
+        if read.outcome.is_failure() {
+            self.shutout.fail(node, read, is_telling, now);
+        } else {
+            self.shutout.serve(read.kind, now);
         }
     }
 
@@ -188,12 +215,18 @@ impl Ledger {
         self.lost_at.take_if(|lost| *lost <= at);
         self.streak.succeed(at);
         self.explained.succeed(at);
+        self.shutout.hear_of_success(at);
     }
 
     /// Returns how many attempts have failed here since the last success, without the many repetitions of one order, and those whose
     /// seat was then found taken.
     pub fn failed_in_a_row(&self) -> u32 {
         self.streak.weight().saturating_add(self.explained.weight())
+    }
+
+    /// Returns what has become of the reads that precede a booking since the last call. They fail in a row only during a stop.
+    pub fn take_reads(&mut self) -> ByRead<Attempts> {
+        self.shutout.take_attempts()
     }
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
@@ -251,7 +284,7 @@ impl Ledger {
 
         self.streak.review(self.failed_everywhere, now);
         self.explained.review(self.failed_everywhere, now);
-        let failures = self.streak.failures(succeeded_at);
+        let failures = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         let Self { succeeded_here_at, lost_at, .. } = *self;
         Experience {
@@ -295,6 +328,9 @@ impl Ledger {
         // The gateway's own calls show sooner than travellers do that a node has recovered.
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
+
+        let sound = (0..status.nodes.len()).filter(|node| !has_other_problem(*node, status));
+        self.shutout.follow((!is_stop(status)).then(|| sound.collect()), now);
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
@@ -369,7 +405,7 @@ enum Explanation {
 }
 
 fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
-    if status.is_stopped() || !status.nodes.iter().any(NodeStatus::answers) {
+    if is_stop(status) {
         return Explanation::Stop;
     }
 
@@ -381,6 +417,10 @@ fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
     }
 
     if fails_own_calls(node, status) { Explanation::FailingCalls } else { Explanation::None }
+}
+
+fn is_stop(status: &Status) -> bool {
+    status.is_stopped() || !status.nodes.iter().any(NodeStatus::answers)
 }
 
 /// Returns whether a failed attempt may be held against its node.

@@ -24,6 +24,7 @@
 //! | `status` | what can be spared |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
+//! | `bookings::shutout` | when travellers do not get as far as an attempt |
 //! | `reads` | which nodes fail what a traveller has to load before booking |
 //! | `advice` | what to do about each problem, and in which order |
 //! | `notifier` | what an operator is told, and when |
@@ -59,7 +60,7 @@ mod tracks;
 mod unlisted;
 
 pub use advice::{Advice, Remedy};
-pub use bookings::{Account, Attempt, Experience, Ledger, Outcome, Standing, Verdict, remember};
+pub use bookings::{Account, Attempt, Attempts, Experience, Ledger, Outcome, ReadAccount, Standing, Verdict, remember};
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names, of_other_cluster};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};
@@ -69,14 +70,14 @@ pub use notifier::{Alert, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Sight};
 pub use pace::{Attention, Pace};
 pub use policy::{
-    ANSWERS_WITHIN, ASK_CLOSELY, BOOKING_COUNTS_FOR, FAILING_ATTEMPTS, GATEWAY_FINDS_WITHIN, MOST_ASKED,
-    RECONNECTS_WITHIN, SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
+    ANSWERS_WITHIN, ASK_CLOSELY, FAILING_ATTEMPTS, GATEWAY_FINDS_WITHIN, MOST_ASKED, RECONNECTS_WITHIN, SILENT_FOR,
+    USUAL_TEST_INTERVAL, outdated_after,
 };
 pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
-pub use reads::{Read, ReadOutcome};
+pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome};
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test, text};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
-pub use streak::Failures;
+pub use streak::{FailsAt, Failures};
 pub use unlisted::Member;

@@ -205,9 +205,11 @@ impl Monitor {
             self.tracks.stopped.backdate(Some(fell_silent).max(self.tracks.experience.succeeded_at).max(had_majority));
         }
 
-        let failing = self.tracks.experience.failures.map(|Failures { attempts, is_stop_at_gateway, .. }| {
-            Fault::FailingBookings { attempts, is_stop_at_gateway }
-        });
+        let failing = self
+            .tracks
+            .experience
+            .failures
+            .map(|Failures { attempts, at, .. }| Fault::FailingBookings { attempts, at });
         self.tracks.failing_bookings.update(
             Key::FailingBookings,
             failing.map_or(Finding::Absent, Finding::Certain),
@@ -300,6 +302,7 @@ impl Monitor {
             .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
 
         let unlisted_ids = diagnosis.unlisted_members.possible_ids(self.status.unlisted_ids.as_deref());
+        let stable_unlisted = diagnosis.unlisted.saturating_sub(self.tracks.expects_unlisted_down().into());
 
         let mut status = Status {
             total: nodes.len(),
@@ -309,6 +312,7 @@ impl Monitor {
             bookings,
             can_serve,
             stops_recur: self.tracks.stops_recur(),
+            was_last_stop_at_gateway: self.tracks.by_gateways.as_ref().is_some_and(|all| all.was_last_stop_at_gateway),
             awaits_booking: self.awaits_booking(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
@@ -327,7 +331,7 @@ impl Monitor {
             unlisted_members: diagnosis.unlisted_members.members(),
             unlisted_ids: unlisted_ids.or(is_complete.then(Vec::new)),
             unlisted: diagnosis.unlisted,
-            sound_unlisted: diagnosis.sound_unlisted,
+            sound_unlisted: diagnosis.sound_unlisted.min(stable_unlisted),
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,

@@ -44,6 +44,10 @@ pub struct Recorded {
     pub recurring_links: BTreeSet<(usize, usize)>,
     /// Bookings keep stopping or failing.
     pub stops_recur: bool,
+    /// The latest such time was a stop at the gateway of the travellers alone.
+    pub was_last_stop_at_gateway: bool,
+    /// Members that are not in the list keep going down.
+    pub unlisted_down_recurs: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,
     /// When the page has read all this.

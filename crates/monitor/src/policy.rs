@@ -109,17 +109,19 @@ pub const STABLE_AFTER: Duration = secs(60);
 
 /// A booking that ends this soon after a failure may have been made before it.
 pub const BOOKING_TAKES: Duration = Duration::from_millis(500);
-/// For this time, a booking shows that a backend works which reports nothing, or that travellers go around a gateway.
+/// For this time, a booking shows that a backend works which reports nothing.
 pub const BOOKING_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
 /// more than a traveller's mistakes.
 pub const FAILING_ATTEMPTS: u32 = 20;
-/// No more than this many of them count for one traveller and one seat, which is two tries at three nodes.
+/// No more than this many of them count for one traveller and one seat or list, which is two tries at three nodes.
 pub const ATTEMPTS_OF_ONE_ORDER: u32 = 6;
 /// This many failed attempts suffice if they went unanswered, or another node has then served the same bookings, because no mistake causes that.
 pub const TELLING_ATTEMPTS: u32 = 3;
 /// Failed attempts have to be spread over this time, which outlasts an election.
 pub const FAILING_FOR: Duration = secs(5);
+/// Failed reads have to be spread over this time, because those who have loaded their seats before may still book.
+pub const READS_FAIL_FOR: Duration = secs(12);
 /// A node that has failed bookings has recovered when it has served this many in a row.
 pub const SERVED_IN_A_ROW: u32 = 10;
 /// Gateways find out within this time that a booking which has failed at one has succeeded at another.

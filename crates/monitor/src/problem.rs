@@ -5,6 +5,7 @@ use std::mem::discriminant;
 
 use failover::{Duration, FailureReason, Timestamp};
 
+use crate::FailsAt;
 use crate::policy::{DISPUTED_FOR, MOST_NAMED_LINKS, STABLE_AFTER, holds};
 use crate::relapses::Relapses;
 
@@ -76,7 +77,7 @@ pub enum Fault {
     /// The nodes seem to work, but no booking succeeds. See [`crate::Failures`] for the fields.
     FailingBookings {
         attempts: u32,
-        is_stop_at_gateway: bool,
+        at: FailsAt,
     },
     Down(Option<FailureReason>),
     /// This many members that are not in the list are missed by their peers.

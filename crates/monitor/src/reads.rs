@@ -1,16 +1,63 @@
 //! The reads that precede a booking. A traveller who cannot load the seats makes no attempt to book that could fail.
 
 use std::collections::BTreeMap;
+use std::ops::{Index, IndexMut};
 
 use failover::Timestamp;
+use serde::{Deserialize, Serialize};
 
 use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER, TELLING_ATTEMPTS};
 
-/// What a traveller has to load in order to book. A node may serve the one and fail the other.
+/// What a traveller has to load in order to book, in this order. A node may serve the one and fail the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Read {
     Departures,
     Seats,
+}
+
+impl Read {
+    pub const ALL: [Self; 2] = [Self::Departures, Self::Seats];
+
+    /// Returns the name in records.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Departures => "departures",
+            Self::Seats => "seats",
+        }
+    }
+}
+
+/// A value for each kind of [`Read`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ByRead<T> {
+    departures: T,
+    seats: T,
+}
+
+impl<T> ByRead<T> {
+    pub fn from_fn(mut value: impl FnMut(Read) -> T) -> Self {
+        Self { departures: value(Read::Departures), seats: value(Read::Seats) }
+    }
+}
+
+impl<T> Index<Read> for ByRead<T> {
+    type Output = T;
+
+    fn index(&self, read: Read) -> &T {
+        match read {
+            Read::Departures => &self.departures,
+            Read::Seats => &self.seats,
+        }
+    }
+}
+
+impl<T> IndexMut<Read> for ByRead<T> {
+    fn index_mut(&mut self, read: Read) -> &mut T {
+        match read {
+            Read::Departures => &mut self.departures,
+            Read::Seats => &mut self.seats,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,6 +67,22 @@ pub enum ReadOutcome {
     ServedLate,
     Failed,
     Unanswered,
+}
+
+impl ReadOutcome {
+    pub const fn is_failure(self) -> bool {
+        matches!(self, Self::Failed | Self::Unanswered)
+    }
+}
+
+/// A read that has ended at a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReadAttempt {
+    pub kind: Read,
+    /// Identifies who wants which list. It stays the same when a traveller tries again.
+    pub order: u64,
+    pub began: Timestamp,
+    pub outcome: ReadOutcome,
 }
 
 /// The reads that each node has failed since it last served one of their kind.
@@ -44,7 +107,7 @@ impl FailedReads {
 
     /// Continues the failures of an earlier run, whose record does not say of which kind they were.
     pub fn resume(&mut self, node: usize, last: Timestamp) {
-        for read in [Read::Departures, Read::Seats] {
+        for read in Read::ALL {
             let first = last.saturating_sub(FAILING_FOR);
             self.0.insert((node, read), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last });
         }

@@ -162,6 +162,8 @@ pub struct Status {
     pub can_serve: bool,
     /// Bookings keep stopping or failing, so nothing can be spared in between.
     pub stops_recur: bool,
+    /// See [`crate::Recorded::was_last_stop_at_gateway`].
+    pub(crate) was_last_stop_at_gateway: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
     /// A booking has succeeded since the observer last was blind.
@@ -336,7 +338,8 @@ impl Status {
         }
     }
 
-    /// Returns how many members run outside the list without being counted on, because no leader says that they keep up.
+    /// Returns how many members run outside the list without being counted on, because no leader says that they keep up, or they
+    /// keep going down.
     pub fn unlisted_in_doubt(&self) -> usize {
         self.unlisted.min(self.beyond_list()).saturating_sub(self.sound_unlisted)
     }

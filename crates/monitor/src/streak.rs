@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use failover::Timestamp;
+use failover::{Duration, Timestamp};
 
 use crate::policy::{
     ATTEMPTS_OF_ONE_ORDER, BOOKING_TAKES, COMPARED_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER,
     TELLING_ATTEMPTS,
 };
-use crate::{Attempt, Outcome};
+use crate::{Attempt, Outcome, Read};
 
 /// How many moments with failed attempts a streak remembers. Those of a minute are enough to take any back.
 const MOST_MOMENTS: usize = 256;
@@ -19,8 +19,17 @@ pub struct Failures {
     pub since: Timestamp,
     /// Zero if they have not been counted.
     pub attempts: u32,
-    /// The gateway that travellers use finds a stop, which the others do not. Only a page knows that, from their records.
-    pub is_stop_at_gateway: bool,
+    pub at: FailsAt,
+}
+
+/// How far travellers get.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FailsAt {
+    /// The gateway that they use finds a stop, which the others do not. Only a page knows that, from their records.
+    Gateway,
+    /// They cannot load the departures or the seats.
+    Read(Read),
+    Booking,
 }
 
 #[derive(Debug, Default)]
@@ -52,8 +61,8 @@ struct Moment {
 
 impl Streak {
     /// Continues a problem over a restart of the gateway, until a booking succeeds.
-    pub fn resumed(at: Timestamp) -> Self {
-        Self { sent: at, first: at, last: at, is_long: true, ..Self::default() }
+    pub fn resumed(first: Timestamp, last: Timestamp) -> Self {
+        Self { sent: first, first, last, is_long: true, ..Self::default() }
     }
 
     /// Returns how many attempts in a row have failed, without the many repetitions of one order.
@@ -64,6 +73,11 @@ impl Streak {
     /// Returns when the first of them has failed.
     pub fn since(&self) -> Option<Timestamp> {
         (self.attempts > 0).then_some(self.first)
+    }
+
+    /// Returns the time from the first of them to the last.
+    pub fn lasted(&self) -> Duration {
+        self.last.since(self.first)
     }
 
     pub fn is_long(&self) -> bool {
@@ -103,7 +117,7 @@ impl Streak {
     pub fn failures(&self, succeeded_at: Option<Timestamp>) -> Option<Failures> {
         let after_success = succeeded_at.map_or(Timestamp::ZERO, |at| at + BOOKING_TAKES);
         let since = self.sent.max(after_success).min(self.long_since()?);
-        Some(Failures { since, attempts: self.attempts, is_stop_at_gateway: false })
+        Some(Failures { since, attempts: self.attempts, at: FailsAt::Booking })
     }
 
     /// Forgets the attempts that have turned out to be the first of another problem.
@@ -169,6 +183,6 @@ impl Streak {
 
         let are_many = self.attempts > 0 && weight >= FAILING_ATTEMPTS;
         let are_telling = unanswered >= TELLING_ATTEMPTS;
-        self.is_long |= (are_many || are_telling) && self.last.since(self.first) >= FAILING_FOR;
+        self.is_long |= (are_many || are_telling) && self.lasted() >= FAILING_FOR;
     }
 }

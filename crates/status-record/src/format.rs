@@ -2,6 +2,7 @@
 
 use std::ops::{Not, Range};
 
+use monitor::ByRead;
 use serde::{Deserialize, Serialize};
 
 use crate::incident::ONLY_BOOKINGS;
@@ -85,6 +86,9 @@ pub struct Entry {
     /// Of a stop, failing bookings or a lost gateway: when bookings have succeeded and failed. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeline: Option<Timeline>,
+    /// The same for the reads of departures and seats. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reads: Option<ByRead<Timeline>>,
     /// Only in entries of some earlier versions: how long after the beginning the first booking has succeeded.
     #[serde(default, rename = "bookedAfterMs", skip_serializing_if = "Option::is_none")]
     pub booked_after_ms: Option<u64>,
@@ -115,6 +119,7 @@ impl Entry {
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
             timeline: incident.timeline.clone(),
+            reads: incident.reads.clone(),
             booked_after_ms: incident.booked_after_ms,
             refuted: incident.is_refuted,
             probed: incident.is_probed,
@@ -135,6 +140,7 @@ impl Entry {
             failed_attempts: self.failed,
             impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
             timeline: self.timeline.clone(),
+            reads: self.reads.clone(),
             booked_after_ms: self.booked_after_ms,
             ..Incident::new(self.kind, subject, self.began)
         }

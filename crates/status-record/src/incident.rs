@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::FailureReason;
-use monitor::{Failing, Fault, Key, RECONNECTS_WITHIN};
+use monitor::{ByRead, Failing, Fault, Key, RECONNECTS_WITHIN, Read};
 use serde::{Deserialize, Serialize};
 
 use crate::witness::{FINDS_ALL_WITHIN_MS, narrowed};
@@ -133,7 +133,7 @@ pub struct Incident {
     pub end: Option<End>,
     /// When each node was affected. Without any, all were for the whole time.
     pub periods: Vec<Period>,
-    /// Why a node was down, or which of its requests it failed, in the words of exports.
+    /// Why a node was down, which of its requests it failed, or what travellers could not load, in the words of exports.
     pub cause: Option<String>,
     pub source: Source,
 
@@ -158,6 +158,8 @@ pub struct Incident {
     pub impact: Impact,
     /// Of a stop, failing bookings or a lost gateway: when the gateway that recorded it has seen bookings succeed and fail.
     pub timeline: Option<Timeline>,
+    /// The same for the reads of departures and seats.
+    pub reads: Option<ByRead<Timeline>>,
     /// Only from some earlier versions: how long after its beginning the first booking has succeeded.
     pub booked_after_ms: Option<u64>,
     /// Of a stop that only the gateway of the travellers has had: its origin.
@@ -258,6 +260,10 @@ impl Incident {
         self.began..self.ended.unwrap_or(OPEN)
     }
 
+    pub(crate) fn overlaps(&self, other: &Self) -> bool {
+        self.began < other.span().end && other.began < self.span().end
+    }
+
     /// Returns its length, up to `now_ms` while it lasts.
     pub fn lasted_ms(&self, now_ms: u64) -> u64 {
         self.ended.unwrap_or(now_ms).saturating_sub(self.began)
@@ -281,7 +287,7 @@ impl Incident {
     /// Returns when its gateway knows bookings to have succeeded. Without a timeline, they may have from the first one on.
     pub(crate) fn booked_times(&self) -> Spans {
         if let Some(timeline) = &self.timeline {
-            return timeline.booked(self.began);
+            return timeline.successes(self.began);
         }
 
         let first = self.began.saturating_add(self.booked_after_ms.unwrap_or(0));
@@ -313,6 +319,17 @@ impl Incident {
             Some(ONLY_CHECKS) => Failing::Checks,
             _ => Failing::CallsOfGateway,
         })
+    }
+
+    /// Returns what travellers could not load, if that is why nobody could book.
+    pub fn failing_read(&self) -> Option<Read> {
+        read_named(self.cause.as_deref()?)
+    }
+
+    /// Returns the kinds of read of which enough have failed in a stop for a problem, each with its timeline.
+    pub(crate) fn much_failed_reads(&self) -> impl Iterator<Item = (Read, &Timeline)> {
+        let all = self.reads.iter().flat_map(|timelines| Read::ALL.map(|read| (read, &timelines[read])));
+        all.filter(|(_, timeline)| timeline.has_many_failures())
     }
 
     /// Returns whether it is of this kind, and about all these machines.
@@ -353,6 +370,10 @@ impl Incident {
         }
         (self.kind, subject)
     }
+}
+
+pub(crate) fn read_named(cause: &str) -> Option<Read> {
+    Read::ALL.into_iter().find(|read| read.as_str() == cause)
 }
 
 /// Returns the word by which records and exports name a reason.

@@ -16,7 +16,8 @@
 //! | `clock` | the time by which a gateway dates them |
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
-//! | `witness`, `history` | the merge of all records |
+//! | `witness`, `merge` | what follows from the records of all gateways |
+//! | `history` | that, together with the incidents of the browser |
 //! | `lockout` | when travellers were turned away at one gateway, and nobody booked at any |
 //! | `outdated` | what a gateway keeps open only because it cannot see the end |
 //! | `recurrence` | what is listed of a problem that comes and goes |
@@ -29,6 +30,7 @@ mod format;
 mod history;
 mod incident;
 mod lockout;
+mod merge;
 mod observations;
 mod outdated;
 mod positions;
@@ -46,7 +48,7 @@ pub use format::{CLOCK_HEADER, Entry, FORMAT, PATH, Page, Storage};
 pub use history::History;
 pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
 pub use positions::Positions;
-pub use recorder::{Attempts, Moment, Recorder};
+pub use recorder::{Moment, Recorder};
 pub use recurrence::listed;
 pub use replica::{Machines, Replica};
 pub use resumption::{RESUMED_WITHIN_MS, resume};

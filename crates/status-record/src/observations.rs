@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{Experience, Failures, Observation, Recorded};
+use monitor::{Experience, FailsAt, Failures, Observation, Recorded};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
-use crate::{History, Kind, OPEN, Positions};
+use crate::{History, Incident, Kind, OPEN, Positions};
 
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
@@ -45,7 +45,7 @@ impl History {
         experience.failures = self.open_failures().max_by_key(|one| one.began).map(|one| Failures {
             since: ago(longest_ms),
             attempts: one.failed_attempts,
-            is_stop_at_gateway: one.gateway.is_some(),
+            at: fails_at(one),
         });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
@@ -58,6 +58,9 @@ impl History {
         }
         let recurs = |kind| recurs(self.incidents.iter().filter(|one| one.kind == kind), now_ms);
         recorded.stops_recur = recurs(Kind::Stopped) || recurs(Kind::FailingBookings);
+        recorded.unlisted_down_recurs = recurs(Kind::UnlistedDown);
+        let last_stop = self.incidents.iter().filter(|one| one.kind.is_of_bookings()).max_by_key(|one| one.began);
+        recorded.was_last_stop_at_gateway = last_stop.is_some_and(|stop| stop.gateway.is_some());
 
         // The monitor's clock begins with the page, and that of a gateway may be a second ahead.
         let since_opening = |age_ms: u64| now.as_millis().checked_sub(age_ms).map(Timestamp::from_millis);
@@ -69,10 +72,7 @@ impl History {
         recorded.last_end = ends.min().and_then(since_opening);
 
         let booked_ms = last_booking_ms.map(|at| at.saturating_add_signed(self.ahead_ms));
-        let costly = self
-            .incidents
-            .iter()
-            .filter(|one| one.kind.is_of_bookings() && (one.failed_attempts > 0 || one.has_uncounted_attempts));
+        let costly = self.incidents.iter().filter(|one| one.kind.is_of_bookings() && has_turned_anybody_away(one));
         let stops = costly.filter(|stop| booked_ms <= Some(stop.began));
         experience.lost_at = stops.filter_map(|stop| since_opening(now_ms.saturating_sub(stop.span().end))).max();
 
@@ -92,4 +92,15 @@ impl History {
             is_watched && !troubled.contains(&keys[*node])
         })
     }
+}
+
+fn fails_at(failures: &Incident) -> FailsAt {
+    if failures.gateway.is_some() {
+        return FailsAt::Gateway;
+    }
+    failures.failing_read().map_or(FailsAt::Booking, FailsAt::Read)
+}
+
+fn has_turned_anybody_away(stop: &Incident) -> bool {
+    stop.failed_attempts > 0 || stop.has_uncounted_attempts || stop.failing_read().is_some()
 }

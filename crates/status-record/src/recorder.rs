@@ -6,12 +6,15 @@
 use std::collections::BTreeMap;
 
 use failover::Timestamp;
-use monitor::{ANSWERS_WITHIN, Contact, Elsewhere, Failing, Fault, Key, NodeStatus, Problem, Sight, Status};
+use monitor::{
+    ANSWERS_WITHIN, Attempts, ByRead, Contact, Elsewhere, Failing, FailsAt, Fault, Key, NodeStatus, Problem, Read,
+    Sight, Status,
+};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::recent::Recent;
 use crate::witness::FINDS_ALL_WITHIN_MS;
-use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
+use crate::{Agreement, End, Impact, Incident, Kind, Positions, Timeline, cause_of};
 
 /// What is found this soon after the start was there before, unless its beginning was seen.
 const FIRST_LOOK_MS: u64 = 2_500;
@@ -35,19 +38,10 @@ pub struct Moment<'a> {
     pub is_simulated: &'a dyn Fn(&Problem) -> bool,
     /// Only a gateway sees them.
     pub attempts: Option<Attempts>,
+    /// The same for the reads of departures and seats.
+    pub reads: Option<ByRead<Attempts>>,
     pub now: Timestamp,
     pub now_ms: u64,
-}
-
-/// What has become of booking attempts.
-#[derive(Clone, Copy, Debug)]
-pub struct Attempts {
-    /// How many have failed since the last moment.
-    pub failed: u32,
-    /// When one last succeeded through any gateway.
-    pub succeeded_at: Option<Timestamp>,
-    /// See [`monitor::Ledger::failed_in_a_row`].
-    pub failed_in_a_row: u32,
 }
 
 impl Moment<'_> {
@@ -56,7 +50,23 @@ impl Moment<'_> {
     }
 
     fn booked_ms(&self) -> Option<u64> {
-        Some(self.ms(self.attempts?.succeeded_at?))
+        self.succeeded_ms(self.attempts?)
+    }
+
+    fn succeeded_ms(&self, attempts: Attempts) -> Option<u64> {
+        Some(self.ms(attempts.succeeded_at?))
+    }
+
+    fn note_in_recent(&self, recent: &mut Recent, attempts: Attempts) {
+        recent.note(attempts.failed, self.succeeded_ms(attempts), self.now_ms);
+    }
+
+    fn note_in_timeline(&self, timeline: &mut Timeline, began: u64, attempts: Attempts) {
+        timeline.note_failures(began, self.now_ms, attempts.failed);
+        timeline.note_streak(attempts.failed_in_a_row);
+        if let Some(at) = self.succeeded_ms(attempts) {
+            timeline.note_success(began, at);
+        }
     }
 }
 
@@ -67,6 +77,7 @@ pub struct Recorder {
     began_ms: u64,
     open: BTreeMap<Topic, Open>,
     recent: Recent,
+    recent_reads: ByRead<Recent>,
 }
 
 #[derive(Debug, Default)]
@@ -111,6 +122,9 @@ impl Recorder {
     pub fn correct(&mut self, by_ms: i64) {
         self.began_ms = self.began_ms.saturating_add_signed(by_ms);
         self.recent.correct(by_ms);
+        for read in Read::ALL {
+            self.recent_reads[read].correct(by_ms);
+        }
 
         for open in self.open.values_mut() {
             open.incident.shift(by_ms);
@@ -125,17 +139,26 @@ impl Recorder {
     pub fn update(&mut self, moment: &Moment<'_>) -> Vec<Incident> {
         let mut found = self.find(moment);
         let positions = Positions::of(moment.keys);
-        let failed = moment.attempts.map_or(0, |attempts| attempts.failed);
-        self.recent.note(failed, moment.booked_ms(), moment.now_ms);
+        moment.note_in_recent(&mut self.recent, moment.attempts.unwrap_or_default());
+        for read in Read::ALL {
+            moment.note_in_recent(&mut self.recent_reads[read], moment.reads.unwrap_or_default()[read]);
+        }
 
         let mut ended = Vec::new();
         let mut changed = Vec::new();
         for (topic, mut open) in std::mem::take(&mut self.open) {
             let before = open.incident.clone();
-            open.note_attempts(failed, moment);
+            open.note_attempts(moment);
 
             match found.remove(&topic) {
-                Some(new) => {
+                Some(mut new) => {
+                    // The merge holds an entry against what was served of the kind that it names.
+                    if open.incident.failing_read() != new.incident.failing_read() {
+                        ended.push(open.end(moment.now_ms, None));
+                        new.incident.began = moment.now_ms;
+                        found.insert(topic, new);
+                        continue;
+                    }
                     if open.is_replaced_by(&new.incident) {
                         let end = new.incident.announced.and(Some(End::Unseen));
                         ended.push(open.end(new.incident.began, end));
@@ -162,7 +185,9 @@ impl Recorder {
             let Incident { kind, began, .. } = new.incident;
             let failed_attempts = if kind.is_listed() { self.recent.failed_since(began) } else { 0 };
             let timeline = (kind.has_timeline() && moment.attempts.is_some()).then(|| self.recent.timeline(began));
-            let incident = Incident { failed_attempts, timeline, ..new.incident };
+            let reads = (kind.has_timeline() && moment.reads.is_some())
+                .then(|| ByRead::from_fn(|read| self.recent_reads[read].timeline(began)));
+            let incident = Incident { failed_attempts, timeline, reads, ..new.incident };
             changed.push(incident.clone());
             self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true, ..Open::default() });
         }
@@ -212,6 +237,7 @@ impl Recorder {
             Fault::Down(reason) => reason.map(cause_of),
             Fault::FailingCalls(Failing::Bookings) => Some(ONLY_BOOKINGS.to_owned()),
             Fault::FailingCalls(Failing::Checks) => Some(ONLY_CHECKS.to_owned()),
+            Fault::FailingBookings { at: FailsAt::Read(read), .. } => Some(read.as_str().to_owned()),
             _ => None,
         };
         let is_refuted = matches!(kind, Kind::Down | Kind::Unreachable)
@@ -273,7 +299,8 @@ impl Recorder {
         // Without a success, bookings are known to have failed only until the last attempt.
         let began = open.incident.began;
         if key == Key::FailingBookings && moment.attempts.is_some() && moment.booked_ms() < Some(began) {
-            return Some((self.recent.failed_at().unwrap_or(began), None));
+            let recent = open.incident.failing_read().map_or(&self.recent, |read| &self.recent_reads[read]);
+            return Some((recent.failed_at().unwrap_or(began), None));
         }
 
         // A gateway hears of a success at another one a moment later, when the next failures may have begun.
@@ -288,16 +315,18 @@ impl Recorder {
 }
 
 impl Open {
-    fn note_attempts(&mut self, failed: u32, moment: &Moment<'_>) {
-        let Incident { kind, began, failed_attempts, timeline, .. } = &mut self.incident;
+    fn note_attempts(&mut self, moment: &Moment<'_>) {
+        let Incident { kind, began, failed_attempts, timeline, reads, .. } = &mut self.incident;
         if kind.is_listed() {
-            *failed_attempts = failed_attempts.saturating_add(failed);
+            *failed_attempts = failed_attempts.saturating_add(moment.attempts.unwrap_or_default().failed);
         }
-        if let Some(timeline) = timeline {
-            timeline.note_failures(*began, moment.now_ms, failed);
-            timeline.note_streak(moment.attempts.map_or(0, |attempts| attempts.failed_in_a_row));
-            if let Some(at) = moment.booked_ms() {
-                timeline.note_booking(*began, at);
+
+        if let Some((timeline, attempts)) = timeline.as_mut().zip(moment.attempts) {
+            moment.note_in_timeline(timeline, *began, attempts);
+        }
+        if let Some((timelines, attempts)) = reads.as_mut().zip(moment.reads) {
+            for read in Read::ALL {
+                moment.note_in_timeline(&mut timelines[read], *began, attempts[read]);
             }
         }
     }

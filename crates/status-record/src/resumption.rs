@@ -4,6 +4,7 @@
 use failover::Timestamp;
 use monitor::{Ledger, Monitor};
 
+use crate::incident::read_named;
 use crate::{Entry, Kind};
 
 /// After a longer pause, nothing is continued.
@@ -15,7 +16,10 @@ pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) ->
     let mut ledger = Ledger::default();
     for entry in open {
         match (entry.kind, &entry.nodes[..]) {
-            (Kind::FailingBookings, _) => ledger.resume_failures(ended),
+            (Kind::FailingBookings, _) => match entry.cause.as_deref().and_then(read_named) {
+                Some(read) => ledger.resume_shutout(read, nodes, ended),
+                None => ledger.resume_failures(ended),
+            },
             // The checks find it again, or it was the word of another gateway, which continues it by itself.
             (Kind::FailingCalls, _) if entry.probed => {}
             (Kind::FailingCalls, &[node]) if entry.is_of_bookings_alone() => ledger.resume_blame(node, ended),

@@ -1,4 +1,6 @@
 //! When bookings have succeeded and failed during an incident. It is coarse, so that it stays small however long the incident lasts.
+//!
+//! Each kind of read that precedes a booking has a timeline too, in which a read that is served stands for a booking.
 
 use std::ops::{Not, Range};
 
@@ -51,7 +53,7 @@ impl Timeline {
     }
 
     /// Records that a booking has succeeded `at` this time. Recording it a second time changes nothing.
-    pub fn note_booking(&mut self, began: u64, at: u64) {
+    pub fn note_success(&mut self, began: u64, at: u64) {
         let Some(second) = second_of(began, at) else { return };
         let booking = Phase { from: second, to: second, booked: true, failed: 0, many: false };
         let latest = self.0.iter().rposition(|phase| phase.booked);
@@ -85,8 +87,13 @@ impl Timeline {
         self.0.push(phase);
     }
 
-    pub(crate) fn booked(&self, began: u64) -> Spans {
+    pub(crate) fn successes(&self, began: u64) -> Spans {
         self.0.iter().filter(|phase| phase.booked).map(|phase| phase.span(began)).collect()
+    }
+
+    /// Returns whether enough have failed for a problem at any time.
+    pub(crate) fn has_many_failures(&self) -> bool {
+        self.0.iter().any(Phase::has_turned_many_away)
     }
 
     /// Returns how many attempts have failed in a time; `None` if that begins or ends in the middle of a phase.
@@ -106,11 +113,16 @@ impl Timeline {
         Some(sum)
     }
 
-    /// Returns whether enough attempts have failed in a time for a problem. Those of each phase are taken to be evenly spread.
+    /// Returns whether enough attempts have failed in a time for a problem.
     pub(crate) fn have_many_failed(&self, began: u64, time: &Range<u64>) -> bool {
-        let share = |phase: &Phase| share_of(phase.failed, &phase.span(began), time);
-        let failed = self.0.iter().map(share).fold(0, u32::saturating_add);
-        failed >= FAILING_ATTEMPTS && self.0.iter().any(|phase| phase.has_turned_many_away() && share(phase) > 0)
+        let is_in_time = |phase: &Phase| share_of(phase.failed, &phase.span(began), time) > 0;
+        self.estimate_failed(began, time) >= FAILING_ATTEMPTS
+            && self.0.iter().any(|phase| phase.has_turned_many_away() && is_in_time(phase))
+    }
+
+    /// Returns how many attempts have failed in a time if those of each phase were evenly spread.
+    pub(crate) fn estimate_failed(&self, began: u64, time: &Range<u64>) -> u32 {
+        self.0.iter().map(|phase| share_of(phase.failed, &phase.span(began), time)).fold(0, u32::saturating_add)
     }
 }
 
@@ -162,7 +174,7 @@ mod tests {
             timeline.note_failures(0, second * 1_000, 2);
             timeline.note_streak(in_a_row);
             if books(second) {
-                timeline.note_booking(0, second * 1_000);
+                timeline.note_success(0, second * 1_000);
                 in_a_row = 0;
             }
         }
@@ -170,7 +182,7 @@ mod tests {
     }
 
     fn booked(timeline: &Timeline) -> Vec<(u64, u64)> {
-        timeline.booked(0).iter().map(|span| (span.start / 1_000, span.end / 1_000)).collect()
+        timeline.successes(0).iter().map(|span| (span.start / 1_000, span.end / 1_000)).collect()
     }
 
     #[test]
@@ -198,7 +210,7 @@ mod tests {
     #[test]
     fn a_booking_that_is_heard_of_again_with_a_slightly_later_time_hides_no_failures() {
         let mut timeline = timeline(60, |second| second == 5);
-        timeline.note_booking(0, 6_100);
+        timeline.note_success(0, 6_100);
         assert_eq!((booked(&timeline), timeline.failed_in(0, &(7_000..60_000))), (vec![(5, 7)], Some(108)));
     }
 
@@ -206,7 +218,9 @@ mod tests {
     fn a_long_timeline_stays_small_and_keeps_both_an_old_stop_and_the_present_one() {
         let timeline = timeline(10_000, |second| second % 13 == 0 && !(300..400).contains(&second) && second < 9_980);
         assert_eq!(timeline.0.len(), MOST_PHASES);
-        assert!(!timeline.booked(0).overlaps(301_000..400_000) && !timeline.booked(0).overlaps(9_980_000..10_000_000));
+        assert!(
+            !timeline.successes(0).overlaps(301_000..400_000) && !timeline.successes(0).overlaps(9_980_000..10_000_000)
+        );
         assert_eq!(timeline.failed_in(0, &(0..10_000_000)), Some(20_000));
     }
 
@@ -214,7 +228,7 @@ mod tests {
     fn the_shortest_pauses_are_given_up_first_however_long_the_phases_around_them() {
         let mut timeline = Timeline::default();
         let busy_hours = (1_000..80_000).filter(|second| second % 3_600 > 12);
-        [0, 600].into_iter().chain(busy_hours).for_each(|second| timeline.note_booking(0, second * 1_000));
+        [0, 600].into_iter().chain(busy_hours).for_each(|second| timeline.note_success(0, second * 1_000));
         assert_eq!(booked(&timeline)[..2], [(0, 1), (600, 601)]);
     }
 

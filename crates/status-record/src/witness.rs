@@ -11,6 +11,8 @@ use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = monitor::GATEWAY_FINDS_WITHIN.as_millis() as u64;
 /// A stop that is inferred from the loss of nodes begins and ends within this time of it.
 const FOLLOWS_WITHIN_MS: u64 = 5_000;
+/// The other gateways may not record a pause of this length.
+pub(crate) const QUICK_RESTART_MS: u64 = 6_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
@@ -169,6 +171,12 @@ impl Witness {
 
         let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
         attentive.collect::<Spans>().without(&silent.into_iter().collect())
+    }
+
+    /// Returns the times between its runs.
+    pub fn pauses(&self) -> impl Iterator<Item = Range<u64>> {
+        let pauses = self.runs.windows(2).map(|pair| pair[0].span.end..pair[1].span.start);
+        pauses.filter(|pause| !pause.is_empty())
     }
 
     /// Returns when it would not have recorded the death of a node, because it was not let through to it, or went by an

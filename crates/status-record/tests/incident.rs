@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::Timestamp;
-use monitor::{Experience, Failing, Failures, Key, Observation, Recorded};
+use monitor::{Experience, Failing, FailsAt, Failures, Key, Observation, Recorded};
 use serde::Deserialize as _;
 use serde::de::value::{Error, StrDeserializer};
 use status_record::Kind::{self, *};
@@ -179,7 +179,7 @@ fn the_monitor_of_a_page_hears_all_times_on_its_own_clock_and_none_from_before_i
         incident(Gateway, "g", 0..1_045_000),
     ];
     let (experience, recorded) = heard(&incidents, Some(980_000));
-    assert_eq!(experience.failures, Some(Failures { since: second(90), attempts: 25, is_stop_at_gateway: false }));
+    assert_eq!(experience.failures, Some(Failures { since: second(90), attempts: 25, at: FailsAt::Booking }));
     assert_eq!((experience.succeeded_at, recorded.last_end), (Some(second(79)), Some(second(70))));
 
     let (experience, recorded) = heard(&[incident(Down, "a", 0..949_000)], Some(900_000));

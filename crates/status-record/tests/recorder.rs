@@ -2,10 +2,11 @@
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
-    Contact, Elsewhere, Failing, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem, Reply, Sight, Status,
+    Attempts, Contact, Elsewhere, Failing, FailsAt, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem,
+    Reply, Sight, Status,
 };
 use serde_json::json;
-use status_record::{Agreement, Attempts, End, Impact, Incident, Kind, Moment, Recorder};
+use status_record::{Agreement, End, Impact, Incident, Kind, Moment, Recorder};
 
 /// Returns what has ended in a story in which the node is `u`p or `d`own, or the observer is `h`idden. A digit is the
 /// maintenance that the cluster has announced at that second.
@@ -34,6 +35,7 @@ fn recorded(mut recorder: Recorder, story: &str) -> Vec<(Kind, u64, Option<End>)
                 is_undecided: &|_| false,
                 is_simulated: &|_| false,
                 attempts: None,
+                reads: None,
                 now,
                 now_ms: now.as_millis(),
             });
@@ -124,6 +126,7 @@ impl Gateway {
                 succeeded_at: self.booked.map(second),
                 failed_in_a_row: self.failed_in_a_row,
             }),
+            reads: None,
             now: second(at),
             now_ms: at * 1_000,
         })
@@ -150,7 +153,7 @@ const fn problem(key: Key, fault: Fault, since: u64) -> Problem {
 const DOWN: Problem = problem(Key::Absent(1), Fault::Down(None), 20);
 const STOPPED: Problem = problem(Key::Stopped, Fault::Stopped, 20);
 const FAILING: Problem =
-    problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20, is_stop_at_gateway: false }, 20);
+    problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20, at: FailsAt::Booking }, 20);
 
 fn spans(incidents: &[Incident]) -> Vec<(Kind, u64, Option<u64>)> {
     incidents.iter().map(|one| (one.kind, one.began / 1_000, one.ended.map(|ms| ms / 1_000))).collect()

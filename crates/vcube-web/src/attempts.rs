@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, Response, StatusCode};
-use monitor::{ANSWERS_WITHIN, Outcome, Read, ReadOutcome};
+use monitor::{ANSWERS_WITHIN, Outcome, ReadAttempt};
 use ring::digest::{Context, SHA256};
 use serde_json::Value;
 
@@ -47,7 +47,7 @@ pub struct Tally {
     pub counts: Attempts,
     /// The first of those that say something about their node.
     pub attempts: Vec<monitor::Attempt>,
-    pub reads: Vec<(Read, ReadOutcome)>,
+    pub reads: Vec<ReadAttempt>,
 }
 
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
@@ -103,6 +103,8 @@ impl Attempt {
     }
 
     pub fn end<Body>(mut self, response: &Response<Body>, body: &[u8]) {
+        // Outside the sample, a taken seat counts like any other refusal.
+        let body = if self.identity.is_some() { body } else { &[] };
         self.end = End::of(response.status(), headers::media_type(response.headers()), body);
     }
 }

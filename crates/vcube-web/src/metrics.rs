@@ -66,7 +66,11 @@ fn register_cluster(registry: &mut Registry, observer: &Observer) {
         gauge("nodes_may_fail", "How many nodes may fail without stopping bookings", may_fail as i64);
     }
     let are_failing = status.problem(Key::FailingBookings).is_some();
-    gauge("bookings_failing", "Whether many attempts in a row have failed at working nodes", are_failing.into());
+    gauge(
+        "bookings_failing",
+        "Whether many attempts to book or to load seats have failed in a row at working nodes",
+        are_failing.into(),
+    );
     let unlisted_down = match status.problem(Key::UnlistedDown).map(|problem| problem.fault) {
         Some(Fault::UnlistedDown { count }) => count as i64,
         _ => 0,

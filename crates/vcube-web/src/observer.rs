@@ -188,8 +188,9 @@ impl Observer {
         if let Some(record) = &mut self.record {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
-            let failed_in_a_row = self.run.ledger.failed_in_a_row();
-            record.follow(&Review { status, attempts, booked_at, failed_in_a_row, lost_gateways: lost.collect(), now });
+            let (failed_in_a_row, reads) = (self.run.ledger.failed_in_a_row(), self.run.ledger.take_reads());
+            let lost_gateways = lost.collect();
+            record.follow(&Review { status, attempts, booked_at, failed_in_a_row, reads, lost_gateways, now });
         }
     }
 
@@ -201,8 +202,8 @@ impl Observer {
             let tally = std::mem::take(&mut *locked(&node.attempts));
             all += tally.counts;
             attempts.extend(tally.attempts.into_iter().map(|attempt| (index, attempt)));
-            for (read, outcome) in tally.reads {
-                self.run.ledger.count_read(index, read, outcome, self.run.monitor.status(), now);
+            for read in tally.reads {
+                self.run.ledger.count_read(index, read, self.run.monitor.status(), now);
             }
         }
         self.run.ledger.count(&attempts, self.run.monitor.status(), now);

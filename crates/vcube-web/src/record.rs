@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::Status;
+use monitor::{ByRead, Status};
 use status_record::{Adjustment, Entry, Incident, Kind, Moment, Positions, Reading, RecordClock, Recorder, Storage};
 
 use crate::attempts::Attempts;
@@ -46,6 +46,8 @@ pub struct Review<'a> {
     pub booked_at: Option<Timestamp>,
     /// See [`monitor::Ledger::failed_in_a_row`].
     pub failed_in_a_row: u32,
+    /// What has become of the reads of departures and seats.
+    pub reads: ByRead<monitor::Attempts>,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
     pub now: Timestamp,
@@ -126,11 +128,12 @@ impl Record {
             conditions: self.conditions(review, &keys),
             is_undecided: &|_| false,
             is_simulated: &|_| false,
-            attempts: Some(status_record::Attempts {
+            attempts: Some(monitor::Attempts {
                 failed: review.attempts.failed,
                 succeeded_at: review.booked_at,
                 failed_in_a_row: review.failed_in_a_row,
             }),
+            reads: Some(review.reads),
             now: review.now,
             now_ms,
         });
@@ -214,6 +217,7 @@ mod tests {
             attempts: Attempts::default(),
             booked_at: None,
             failed_in_a_row: 0,
+            reads: ByRead::default(),
             lost_gateways: Vec::new(),
             now: second(at),
         }

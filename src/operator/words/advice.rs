@@ -61,6 +61,8 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
             }
             Some((_, fault)) if fault.is_unreachable() => text.repair_way.fill([&nodes]),
             Some((_, Fault::FailingBookings { .. })) => text.repair_gateway.to_owned(),
+            None if status.answering() == 0 => text.repair_own_gateway.to_owned(),
+            None if count == 0 => text.repair_gateway.to_owned(),
             Some((Subject::Link(..), _)) => text.repair_link.fill([&nodes]),
             _ => text.repair_network.to_owned(),
         },
@@ -69,7 +71,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
 
 #[cfg(test)]
 mod tests {
-    use monitor::{Key, Sight};
+    use monitor::{FailsAt, Key, Sight};
 
     use super::*;
     use crate::operator::examples::{changed, english, failing_bookings, with_dead, with_problems};
@@ -95,7 +97,7 @@ mod tests {
 
     #[test]
     fn a_stop_at_the_gateway_of_the_travellers_has_its_own_remedy_and_no_count_unless_that_is_known() {
-        let fault = Fault::FailingBookings { attempts: 0, is_stop_at_gateway: true };
+        let fault = Fault::FailingBookings { attempts: 0, at: FailsAt::Gateway };
         assert_eq!(
             lines(&with_problems(&[(Key::FailingBookings, fault, Remedy::RepairLink)])),
             ["|Check the network between the travellers’ gateway and the nodes, or send them to another gateway."]
@@ -125,6 +127,13 @@ mod tests {
         let dead = with_dead(3, &[0, 1, 2]);
         assert_eq!(lines(&dead), ["|Check that the nodes are running, then their logs and the network to them."]);
         assert_eq!(lines(&changed(dead, |status| status.sight = Sight::Offline { has_network: true })), [""; 0]);
+    }
+
+    #[test]
+    fn advice_about_a_gateway_names_that_of_the_page_while_no_node_answers_and_otherwise_that_of_the_travellers() {
+        let advice = Advice { remedy: Remedy::RepairLink, nodes: Vec::new(), problems: Vec::new() };
+        let [own, other] = [&[0, 1, 2][..], &[]].map(|dead| english(|| remedy(&advice, &with_dead(3, dead))));
+        assert!(own.contains("this page’s gateway") && other.contains("the travellers’ gateway"), "{own} {other}");
     }
 
     #[test]

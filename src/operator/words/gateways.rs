@@ -45,14 +45,8 @@ impl GatewayTrouble {
     }
 
     /// Returns whether bookings may fail at a gateway without this page hearing of it.
-    fn lacks_record(&self) -> bool {
+    pub fn lacks_record(&self) -> bool {
         self.are_records_unreadable || !self.withholding.is_empty()
-    }
-
-    /// Returns whether it is more than the page knows that bookings continue. At a gateway that reaches no node, travellers do not
-    /// get as far as a booking that could fail.
-    pub fn may_hide_stop(&self) -> bool {
-        self.lacks_record() || (!self.without_nodes.is_empty() && !self.has_booked)
     }
 
     /// Returns whether they are all that is wrong.
@@ -83,7 +77,6 @@ mod tests {
             with_other_nodes: vec!["https://d".into()],
             are_records_unreadable: true,
             withholding: vec!["https://e".into()],
-            has_booked: false,
             stopped: None,
         }
     }
@@ -105,17 +98,6 @@ mod tests {
             [trouble, blind].map(|trouble| english(|| trouble.sentence(&failing_bookings()).unwrap_or_default())),
             ["Bookings have stopped at gateway b.", "Gateway b reaches no node."]
         );
-    }
-
-    /// Regression test: "Bookings continue" while no visitor could load the seats.
-    #[test]
-    fn only_a_booking_shows_that_travellers_go_around_a_gateway_that_reaches_no_node() {
-        let blind = |has_booked| GatewayTrouble {
-            without_nodes: vec!["https://b".into()],
-            has_booked,
-            ..GatewayTrouble::default()
-        };
-        assert_eq!([false, true].map(|has_booked| blind(has_booked).may_hide_stop()), [true, false]);
     }
 
     #[test]

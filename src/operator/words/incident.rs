@@ -101,7 +101,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
 
 #[cfg(test)]
 mod tests {
-    use monitor::{Fault, Remedy};
+    use monitor::{FailsAt, Fault, Remedy};
 
     use super::*;
     use crate::operator::examples::{english, problem, well, with_dead, with_problems};
@@ -112,11 +112,11 @@ mod tests {
 
     /// Regression test: the alert said to start all nodes, and the page did not.
     #[test]
-    fn an_alert_gives_the_advice_of_the_page_while_no_node_answers() {
+    fn an_alert_has_the_title_and_the_advice_of_the_page_while_no_node_answers() {
         let status = with_dead(3, &[0, 1, 2]);
         let text = told(&status.problems[..1], &[], &status);
         let advice = "Check that the nodes are running, then their logs and the network to them.";
-        assert_eq!(text, format!("Bookings stopped. 0 of 3 nodes can be reached. {advice}"));
+        assert_eq!(text, format!("The service cannot be reached. 0 of 3 nodes can be reached. {advice}"));
     }
 
     #[test]
@@ -184,7 +184,7 @@ mod tests {
             ),
             (problem(Key::Stopped, Fault::Stopped), "Bookings have resumed."),
             (
-                problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3, is_stop_at_gateway: false }),
+                problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3, at: FailsAt::Booking }),
                 "Bookings are no longer failing.",
             ),
             (

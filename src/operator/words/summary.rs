@@ -1,6 +1,8 @@
 //! The condition of the cluster in words: what it means for travellers, every node that has a problem, and what to do.
 
-use monitor::{Bookings, Contact, Failing, Fault, Group, Key, NodeStatus, Problem, Sight, Status, Subject};
+use monitor::{
+    Bookings, Contact, Failing, FailsAt, Fault, Group, Key, NodeStatus, Problem, Read, Sight, Status, Subject,
+};
 
 use super::advice::is_in_title;
 use super::{names, with_article};
@@ -38,6 +40,8 @@ pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
 pub fn after_bookings(status: &Status, news: &str) -> String {
     match status.bookings {
         Bookings::Yes => format!("{} {news}", texts().bookings_continue),
+        // People may be booking through a gateway that this page does not reach.
+        Bookings::No if Severity::of(status) == Severity::Unreachable => format!("{}. {news}", texts().unreachable),
         Bookings::No => format!("{}. {news}", no_bookings(status)),
         Bookings::Unknown => news.to_owned(),
     }
@@ -74,6 +78,12 @@ pub fn explanation(status: &Status) -> String {
     let in_lines = name_problems(&status.problems).len();
     let said = in_lines.max(usize::from(is_in_title(status)));
     let mut sentences = Vec::from_iter(margin(status));
+    if let Some(Problem { fault: Fault::FailingBookings { at: FailsAt::Read(read), .. }, .. }) =
+        status.problem(Key::FailingBookings)
+        && !status.is_stopped()
+    {
+        sentences.push(cannot_load(*read).to_owned());
+    }
     sentences.extend(statements(status).into_iter().skip(said));
     if status.has_unidentified_voter() {
         sentences.push(problems().one_still_runs.to_owned());
@@ -234,6 +244,13 @@ fn about(form: Counted<1>, nodes: &[usize]) -> String {
     form.of(nodes.len()).sentence([&with_article(nodes)])
 }
 
+fn cannot_load(read: Read) -> &'static str {
+    match read {
+        Read::Departures => record().cannot_load_departures,
+        Read::Seats => record().cannot_load_seats,
+    }
+}
+
 fn no_bookings(status: &Status) -> &'static str {
     if status.is_stopped() { texts().short_stopped } else { record().failing }
 }
@@ -325,6 +342,13 @@ mod tests {
     }
 
     #[test]
+    fn the_explanation_says_that_travellers_do_not_get_as_far_as_an_attempt() {
+        let fault = Fault::FailingBookings { attempts: 0, at: FailsAt::Read(Read::Seats) };
+        let status = changed(failing_bookings(), |status| status.problems[0].fault = fault);
+        assert_eq!(told(&status)[2], "Travellers cannot load the seats.");
+    }
+
+    #[test]
     fn a_device_without_a_network_is_told_from_a_site_that_cannot_be_reached() {
         let [title, _, why, brief] = told(&offline(false));
         assert_eq!(
@@ -370,7 +394,7 @@ mod tests {
         assert_eq!(
             told(&status)[2],
             "A single failure may now stop bookings. Do not stop nodes 0 and 1. \
-             1 member outside the list is not counted, because nothing confirms that it keeps up with the leader."
+             1 member outside the list is not counted, because nothing confirms that it is stable and keeps up with the leader."
         );
     }
 

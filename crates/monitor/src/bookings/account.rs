@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use failover::Timestamp;
 
 use super::{Ledger, is_gone};
-use crate::Status;
 use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
+use crate::{ByRead, ReadAccount, Status};
 
 /// What one gateway has seen lately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,6 +24,7 @@ pub struct Account {
     /// Those that have failed at another gateway and were served there, each with its node.
     pub served: Vec<(u64, usize)>,
     pub verdicts: BTreeMap<usize, Verdict>,
+    pub reads: ByRead<ReadAccount>,
 }
 
 /// Whether a node fails bookings. Each gateway adopts the newest verdict of any, so none is lost with the gateway that found it.
@@ -62,6 +63,7 @@ impl Ledger {
             unserved: self.repetitions.in_question(),
             served: self.answers.clone(),
             verdicts: self.verdicts.clone(),
+            reads: self.shutout.account(),
         }
     }
 
@@ -72,6 +74,7 @@ impl Ledger {
         }
         let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at));
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
+        self.shutout.hear(accounts.iter().map(|account| &account.reads));
 
         for account in accounts {
             for (booking, node) in &account.served {

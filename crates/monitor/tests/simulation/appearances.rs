@@ -182,6 +182,24 @@ fn an_unlisted_member_is_a_spare_only_if_it_leads_or_the_leader_says_that_it_kee
     }
 }
 
+#[test]
+fn an_unlisted_member_that_keeps_crashing_is_no_spare_until_it_has_run_for_a_minute() {
+    let mut observer = Observer::start();
+    let mut may_fail_after = |seconds, is_up: bool| {
+        let strangers =
+            vec![Member { id: "3".into(), is_up: Some(true) }, Member { id: "4".into(), is_up: Some(is_up) }];
+        let sound_strangers = 1 + usize::from(is_up);
+        let report = PeerReport { size: 5, strangers, sound_strangers, ..PeerReport::default() };
+        observer.nodes.iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
+        observer.pass(seconds);
+        observer.status().may_fail()
+    };
+
+    let margins = [true, false, true, false, true, false, true].map(|is_up| may_fail_after(10, is_up));
+    assert_eq!(margins, [2, 1, 2, 1, 2, 1, 1].map(Some));
+    assert_eq!(may_fail_after(60, true), Some(2));
+}
+
 /// Regression test: it "failed health checks, but served calls".
 #[test]
 fn a_node_that_keeps_crashing_and_is_back_before_the_next_report_is_unstable() {

@@ -45,6 +45,9 @@ pub enum Class {
     /// All but health checks.
     Calls,
     Bookings,
+    /// Travellers' reads of these.
+    Departures,
+    Seats,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +66,8 @@ pub enum Request {
     Report,
     Read,
     Booking,
+    Departures,
+    Seats,
 }
 
 impl Class {
@@ -73,6 +78,8 @@ impl Class {
             Self::Reports => request == Request::Report,
             Self::Calls => request != Request::Check,
             Self::Bookings => request == Request::Booking,
+            Self::Departures => request == Request::Departures,
+            Self::Seats => request == Request::Seats,
         }
     }
 }

@@ -4,8 +4,11 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
-use monitor::{Account, Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
-use status_record::{Agreement, Attempts, Entry, Incident, Kind, Moment, Positions, Recorder};
+use monitor::{
+    Account, Attempt, Attempts, ByRead, Ledger, Monitor, NodeFacts, Observation, Outcome, Read, ReadAttempt,
+    ReadOutcome, Reply, SILENT_FOR, Status,
+};
+use status_record::{Agreement, Entry, Incident, Kind, Moment, Positions, Recorder};
 
 use crate::cluster::{Cluster, Defect, Effect, Request};
 use crate::dice::luck;
@@ -41,6 +44,7 @@ pub struct Gateway {
     clients: Vec<Client>,
     /// The attempts to book, each with its end and its node.
     attempts: Vec<(Timestamp, usize, Attempt)>,
+    reads: Vec<(Timestamp, usize, ReadAttempt)>,
     ended: Vec<Incident>,
     booked_anywhere_at: Option<Timestamp>,
 }
@@ -76,6 +80,7 @@ impl Gateway {
             nodes: vec![Watched::default(); cluster.nodes().len()],
             clients: Vec::new(),
             attempts: Vec::new(),
+            reads: Vec::new(),
             ended: Vec::new(),
             booked_anywhere_at: None,
         }
@@ -138,6 +143,19 @@ impl Gateway {
         self.clients.retain(|client| !client.nodes.is_empty());
     }
 
+    /// Passes on a traveller's read to a node, and returns what becomes of it.
+    pub fn read(&mut self, cluster: &Cluster, node: usize, kind: Read, traveller: u64, began: Timestamp) -> Effect {
+        let request = if kind == Read::Seats { Request::Seats } else { Request::Departures };
+        let effect = cluster.answer(node, request, self.number, luck(began, node));
+        let outcome = match effect {
+            Effect::Delay(_) => ReadOutcome::Served,
+            Effect::Hang => ReadOutcome::Unanswered,
+            Effect::Refuse | Effect::Fail => ReadOutcome::Failed,
+        };
+        self.reads.push((began + effect.took(), node, ReadAttempt { kind, order: traveller, began, outcome }));
+        effect
+    }
+
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.
     pub fn book_taken_seat(&mut self, cluster: &Cluster, now: Timestamp) {
         let order = u64::MAX - now.as_millis();
@@ -196,6 +214,10 @@ impl Gateway {
         let accounts = if self.is_deaf { &[] } else { accounts };
         self.reviewed = now;
 
+        for (_, node, read) in self.reads.extract_if(.., |(at, ..)| *at <= now) {
+            self.ledger.count_read(node, read, self.monitor.status(), now);
+        }
+
         let ended: Vec<_> =
             self.attempts.extract_if(.., |(at, ..)| *at <= now).map(|(_, node, one)| (node, one)).collect();
         let failed = ended.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded).count();
@@ -207,6 +229,7 @@ impl Gateway {
             accounts.iter().map(|account| account.succeeded_at).fold(self.ledger.succeeded_here_at(), Option::max);
         self.booked_anywhere_at = self.booked_anywhere_at.max(succeeded_at);
         let attempts = Attempts { failed: failed as u32, succeeded_at, failed_in_a_row: self.ledger.failed_in_a_row() };
+        let reads = self.ledger.take_reads();
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
             watched.follow_check(now);
@@ -216,10 +239,10 @@ impl Gateway {
             }
         }
         self.monitor.handle(observations, now);
-        self.record(&keys(cluster), attempts, now);
+        self.record(&keys(cluster), attempts, reads, now);
     }
 
-    fn record(&mut self, keys: &[String], attempts: Attempts, now: Timestamp) {
+    fn record(&mut self, keys: &[String], attempts: Attempts, reads: ByRead<Attempts>, now: Timestamp) {
         let run = Incident::new(Kind::Watched, keys.to_vec(), calendar_ms(now));
         let mut conditions = vec![Incident { clock: Some(Agreement::Agreed), ..run }];
         for (other, since) in &self.lost {
@@ -233,6 +256,7 @@ impl Gateway {
             is_undecided: &|_| false,
             is_simulated: &|_| false,
             attempts: Some(attempts),
+            reads: Some(reads),
             now,
             now_ms: calendar_ms(now),
         });

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use failover::Timestamp;
-use monitor::{Key, Remedy};
+use monitor::{Experience, FailsAt, Failures, Key, Observation, Remedy};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use status_record::{History, Kind, Machines, Replica};
+use status_record::{Incident, Kind};
 
 use crate::cluster::Defect::*;
 use crate::cluster::{Class, Cluster, Effect};
@@ -28,18 +28,6 @@ fn with_blind_gateway(is_deaf: bool) -> Page {
     page
 }
 
-/// Returns the history of a page that reaches all gateways.
-fn history(page: &Page) -> History {
-    let (keys, now_ms) = (keys(&page.cluster), calendar_ms(page.now));
-    let replica = |(number, gateway): (usize, &Gateway)| {
-        let mut replica = Replica::of_gateway(&origin(number));
-        replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
-        replica
-    };
-    let replicas: Vec<Replica> = page.gateways.iter().enumerate().map(replica).collect();
-    History::of(&Vec::from_iter(&replicas), &Machines { ids: &keys, keys: &[], find_former: &|_| None })
-}
-
 /// Holds the history against the seconds in which somebody has `booked` at the second gateway, until the first sees again.
 fn check_stops(is_deaf: bool, booked: &BTreeSet<u64>, lasts: u64) -> Result<(), TestCaseError> {
     let mut page = with_blind_gateway(is_deaf);
@@ -55,7 +43,7 @@ fn check_stops(is_deaf: bool, booked: &BTreeSet<u64>, lasts: u64) -> Result<(), 
         }
         page.pass(1);
 
-        let history = history(&page);
+        let history = page.load_history();
         for second in 0..now.min(lasts) {
             let (Some(from), Some(to)) = (ends.range(..=second).next_back(), ends.range(second + 1..).next()) else {
                 continue;
@@ -95,7 +83,7 @@ fn a_stop_goes_on_after_one_booking_at_a_gateway_that_is_not_heard_and_names_the
     travellers.gateways[1].book(&travellers.cluster, 0, travellers.now);
     travellers.pass(20);
 
-    let history = history(&travellers);
+    let history = travellers.load_history().clone();
     let stops = history.incidents.iter().filter(|one| one.kind == Kind::Stopped);
     let stops: Vec<_> = stops.map(|stop| (stop.is_open(), stop.gateway.clone(), stop.subject.len())).collect();
     assert_eq!(stops, [(false, Some(origin(0)), 0), (true, Some(origin(0)), 0)]);
@@ -104,6 +92,77 @@ fn a_stop_goes_on_after_one_booking_at_a_gateway_that_is_not_heard_and_names_the
     page.gateways.clear();
     page.hear(history.observations(&keys(&page.cluster), None, calendar_ms(travellers.now), page.now));
     assert_eq!((problems(&page), page.status().advice[0].remedy), (vec![Key::FailingBookings], Remedy::RepairLink));
+}
+
+/// Regression test: it was listed as two, and counted towards "Interruptions keep recurring".
+#[test]
+fn a_stop_at_one_gateway_goes_on_over_its_restart_unless_somebody_has_booked_meanwhile() {
+    for (has_booked, stops) in [(false, 1), (true, 2)] {
+        let mut page = with_blind_gateway(false);
+        page.pass(30);
+        (page.gateways[0].is_running, page.is_night) = (false, true);
+        page.pass(5);
+        if has_booked {
+            page.gateways[1].book(&page.cluster, 0, page.now);
+        }
+        page.pass(5);
+        page.gateways[0].restart(&page.cluster, page.now);
+        page.is_night = false;
+        page.pass(30);
+
+        assert_eq!(page.load_history().incidents.iter().filter(|one| one.kind == Kind::Stopped).count(), stops);
+    }
+}
+
+#[test]
+fn a_node_in_maintenance_is_not_to_be_started_for_a_stop_at_one_gateway() {
+    for (at, remedies) in
+        [(FailsAt::Gateway, vec![Remedy::RepairLink]), (FailsAt::Booking, vec![Remedy::ReadLog, Remedy::Start])]
+    {
+        let mut page = after(0, &[(2, Killed)]);
+        page.gateways.clear();
+        page.set_maintenance(2, true);
+        page.pass(30);
+
+        let failures = Some(Failures { since: page.now, attempts: 20, at });
+        page.hear(vec![Observation::Bookings(Experience { failures, ..Experience::default() })]);
+        assert_eq!(Vec::from_iter(page.status().advice.iter().map(|advice| advice.remedy)), remedies);
+    }
+}
+
+/// Regression test: between the stops, the advice was to read the logs of the nodes.
+#[test]
+fn the_advice_stays_with_the_gateway_between_its_recurring_stops() {
+    let mut travellers = with_blind_gateway(false);
+    let blindness = travellers.cluster.defects.clone();
+    for _ in 0..3 {
+        travellers.cluster.defects.clone_from(&blindness);
+        travellers.pass(20);
+        travellers.cluster.defects.clear();
+        travellers.pass(10);
+    }
+
+    let mut page = after(30, &[]);
+    page.gateways.clear();
+    let (keys, now_ms) = (keys(&page.cluster), calendar_ms(travellers.now));
+    page.hear(travellers.load_history().observations(&keys, Some(now_ms), now_ms, page.now));
+    assert_eq!((page.status().stops_recur, page.status().advice[0].remedy), (true, Remedy::RepairLink));
+}
+
+/// Regression test: "Bookings stopped, ongoing" stood beside "Last booking: 2 s ago".
+#[test]
+fn a_page_that_reaches_only_a_blind_gateway_lists_no_stop_while_people_book_at_another_and_blames_that_gateway() {
+    let mut page = with_blind_gateway(false);
+    page.is_night = true;
+    let stop = Incident::new(Kind::Stopped, keys(&page.cluster), calendar_ms(page.now));
+    page.unread_gateway = Some(1);
+    for _ in 0..20 {
+        page.gateways[1].book(&page.cluster, 0, page.now);
+        page.pass(1);
+    }
+
+    assert_eq!(page.history.with_browser(&[stop]).open().filter(|one| one.kind == Kind::Stopped).count(), 0);
+    assert_eq!(page.status().advice[0].remedy, Remedy::RepairLink);
 }
 
 /// Regression test: no gateway saw both the failure and the success of a booking, and the page said that all was well.

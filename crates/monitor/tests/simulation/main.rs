@@ -24,6 +24,7 @@ mod rules;
 mod schedule;
 mod story;
 mod trial;
+mod visitors;
 mod witnesses;
 
 /// With the system's allocator, the stories take much longer.

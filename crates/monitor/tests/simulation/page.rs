@@ -9,8 +9,8 @@ use failover::{
     Timestamp,
 };
 use monitor::{
-    Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply,
-    Schedule, Sight, Status, Task,
+    Alert, Demand, Experience, FailsAt, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded,
+    Reply, Schedule, Sight, Status, Task,
 };
 use status_record::{History, Machines, Replica};
 
@@ -29,10 +29,14 @@ pub struct Page {
     pub cluster: Cluster,
     /// A traveller books through the first one every second.
     pub gateways: Vec<Gateway>,
+    /// Nobody books unless the story says so.
+    pub is_night: bool,
     /// The attempts at each node go through a gateway of its own instead.
     pub is_spread: bool,
     /// A proxy keeps their records from this page.
     pub are_records_blocked: bool,
+    /// It has no way to this one.
+    pub unread_gateway: Option<usize>,
     /// Their records, as of the last time that they were read.
     pub history: History,
     pub core: Failover,
@@ -80,8 +84,10 @@ impl Page {
         Self {
             cluster,
             gateways: Vec::new(),
+            is_night: false,
             is_spread: false,
             are_records_blocked: false,
+            unread_gateway: None,
             history: History::default(),
             core: Failover::new(&urls, Policy::default(), seed, now),
             now,
@@ -143,7 +149,7 @@ impl Page {
     }
 
     pub fn hear_of_failures(&mut self, since: Timestamp) {
-        let failures = Some(Failures { since, attempts: 20, is_stop_at_gateway: false });
+        let failures = Some(Failures { since, attempts: 20, at: FailsAt::Booking });
         self.hear(vec![Observation::Bookings(Experience { failures, ..Experience::default() })]);
     }
 
@@ -235,7 +241,7 @@ impl Page {
 
     fn run_gateways(&mut self) {
         let first = (self.now.as_millis() / 1_000) as usize % self.cluster.nodes().len();
-        if let Some(gateway) = self.gateways.first_mut() {
+        if let Some(gateway) = self.gateways.first_mut().filter(|_| !self.is_night) {
             gateway.book(&self.cluster, first, self.now);
         }
 
@@ -253,10 +259,19 @@ impl Page {
     }
 
     pub fn read_records(&mut self) {
+        self.load_history();
+        let last_booking = self.replicas.values().filter_map(Replica::last_booking_anywhere).max();
+        let observations =
+            self.history.observations(&keys(&self.cluster), last_booking, calendar_ms(self.now), self.now);
+        self.monitor.handle(observations, self.now);
+    }
+
+    /// Brings the history up to date without telling the monitor.
+    pub fn load_history(&mut self) -> &History {
         let keys = keys(&self.cluster);
         let now_ms = calendar_ms(self.now);
         for (number, gateway) in self.gateways.iter().enumerate() {
-            if gateway.is_running && !self.are_records_blocked {
+            if gateway.is_running && !self.are_records_blocked && self.unread_gateway != Some(number) {
                 let replica = self.replicas.entry(number).or_insert_with(|| Replica::of_gateway(&origin(number)));
                 replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
             } else if let Some(replica) = self.replicas.get_mut(&number) {
@@ -266,8 +281,7 @@ impl Page {
 
         let machines = Machines { ids: &keys, keys: &[], find_former: &|_| None };
         self.history = History::of(&Vec::from_iter(self.replicas.values()), &machines);
-        let last_booking = self.replicas.values().filter_map(Replica::last_booking_anywhere).max();
-        self.monitor.handle(self.history.observations(&keys, last_booking, now_ms, self.now), self.now);
+        &self.history
     }
 
     fn ask(&mut self, node: usize) {

@@ -1,10 +1,16 @@
 //! What a gateway concludes from the reads that precede a booking.
 
-use monitor::{Bookings, Experience, Failing, Ledger, Observation, Read, ReadOutcome};
+use monitor::{Bookings, Experience, Failing, Ledger, Observation, Read, ReadAttempt, ReadOutcome};
 
 use crate::cluster::Defect::{CannotReach, Killed};
 use crate::ledger::{blamed_after, second};
+use crate::page::Page;
 use crate::rules::after;
+
+/// Ends a read that one and the same traveller has begun in this second.
+fn count(ledger: &mut Ledger, page: &Page, at: u64, (node, kind, outcome): (usize, Read, ReadOutcome)) {
+    ledger.count_read(node, ReadAttempt { kind, order: 0, began: second(at), outcome }, page.status(), second(at));
+}
 
 /// Regression test: "Everything is working" while no traveller could load the seats, and so none tried to book.
 #[test]
@@ -13,7 +19,7 @@ fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_lon
     let mut ledger = Ledger::default();
     let mut blamed_after = |at, reads: &[(usize, Read, ReadOutcome)]| {
         for &(node, read, outcome) in reads {
-            ledger.count_read(node, read, outcome, page.status(), second(at));
+            count(&mut ledger, &page, at, (node, read, outcome));
         }
         ledger.count(&[], page.status(), second(at));
         Vec::from_iter(ledger.review(second(at)).failing_nodes.into_keys())
@@ -38,7 +44,7 @@ fn a_node_that_fails_reads_does_not_recover_through_a_stop() {
     let (well, stopped) = (after(0, &[]), after(30, &[(1, Killed), (2, Killed)]));
     let mut ledger = Ledger::default();
     for at in 1..=20 {
-        ledger.count_read(0, Read::Seats, ReadOutcome::Failed, well.status(), second(at));
+        count(&mut ledger, &well, at, (0, Read::Seats, ReadOutcome::Failed));
     }
     assert_eq!(blamed_after(&mut ledger, &stopped, (21, 21), &[]), [0]);
 }
@@ -50,7 +56,7 @@ fn a_node_that_failed_reads_before_a_restart_of_the_gateway_is_blamed_until_it_h
     ledger.resume_failed_reads(1, second(0));
 
     let blamed = [Read::Departures, Read::Seats].map(|read| {
-        ledger.count_read(1, read, ReadOutcome::Served, page.status(), second(5));
+        count(&mut ledger, &page, 5, (1, read, ReadOutcome::Served));
         blamed_after(&mut ledger, &page, (5, 5), &[]).len()
     });
     assert_eq!(blamed, [1, 0]);
@@ -65,7 +71,7 @@ fn reads_that_were_given_up_are_held_against_no_node_while_another_one_serves_th
         for at in 1..=20 {
             for (node, outcome) in [at_first_node, ReadOutcome::Unanswered, ReadOutcome::Failed].into_iter().enumerate()
             {
-                ledger.count_read(node, Read::Seats, outcome, page.status(), second(at));
+                count(&mut ledger, &page, at, (node, Read::Seats, outcome));
             }
         }
         assert_eq!(blamed_after(&mut ledger, &page, (20, 20), &[]), blamed);
@@ -77,9 +83,9 @@ fn one_late_read_does_not_end_the_problem_of_another_node() {
     let page = after(0, &[]);
     let mut ledger = Ledger::default();
     for at in 1..=10 {
-        ledger.count_read(1, Read::Seats, ReadOutcome::Unanswered, page.status(), second(at));
+        count(&mut ledger, &page, at, (1, Read::Seats, ReadOutcome::Unanswered));
     }
-    ledger.count_read(0, Read::Seats, ReadOutcome::ServedLate, page.status(), second(11));
+    count(&mut ledger, &page, 11, (0, Read::Seats, ReadOutcome::ServedLate));
     assert_eq!(blamed_after(&mut ledger, &page, (11, 11), &[]), [1]);
 }
 
@@ -91,4 +97,44 @@ fn a_node_whose_failures_would_be_excused_does_not_show_that_people_can_book() {
     let failing_nodes = [0, 2].map(|node| (node, Failing::CallsOfGateway)).into();
     page.hear(vec![Observation::Bookings(Experience { failing_nodes, ..Experience::default() })]);
     assert_eq!(page.status().bookings, Bookings::Unknown);
+}
+
+/// Returns whether bookings count as failing after half a minute in which new travellers meet with these reads every second.
+fn shuts_out(reads: &[(usize, Read, ReadOutcome)]) -> bool {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for at in 1..30 {
+        for &(node, kind, outcome) in reads {
+            let read = ReadAttempt { kind, order: at, began: second(at), outcome };
+            ledger.count_read(node, read, page.status(), second(at));
+        }
+        ledger.count(&[], page.status(), second(at));
+    }
+    ledger.review(second(30)).failures.is_some()
+}
+
+#[test]
+fn travellers_who_get_the_seats_need_no_departures_but_not_the_other_way_round() {
+    for (failing, served, is_shut_out) in
+        [(Read::Seats, Read::Departures, true), (Read::Departures, Read::Seats, false)]
+    {
+        let failed = [0, 1, 2].map(|node| (node, failing, ReadOutcome::Failed));
+        assert_eq!(shuts_out(&[&failed[..], &[(0, served, ReadOutcome::Served)]].concat()), is_shut_out);
+    }
+}
+
+#[test]
+fn what_failed_before_a_restart_of_the_gateway_is_over_when_that_kind_is_served() {
+    let page = after(0, &[]);
+    for (failed, goes_on) in [(Read::Departures, false), (Read::Seats, true)] {
+        let mut ledger = Ledger::default();
+        ledger.resume_shutout(failed, 3, second(10));
+        count(&mut ledger, &page, 11, (0, Read::Departures, ReadOutcome::Served));
+        assert_eq!(ledger.review(second(11)).failures.is_some(), goes_on);
+    }
+}
+
+#[test]
+fn clients_that_leave_a_sound_node_untried_do_not_show_that_nobody_gets_the_seats() {
+    assert!(!shuts_out(&[0, 1].map(|node| (node, Read::Seats, ReadOutcome::Failed))));
 }

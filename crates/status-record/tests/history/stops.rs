@@ -1,5 +1,6 @@
 //! Bookings that stop or fail at only some of the gateways.
 
+use monitor::{ByRead, FailsAt};
 use status_record::Timeline;
 
 use super::*;
@@ -24,7 +25,7 @@ fn entry((kind, began, ended): Fact, fail: u32, booked: impl IntoIterator<Item =
         timeline.note_failures(began * 1_000, second * 1_000, fail);
         timeline.note_streak(in_a_row);
         if booked.contains(&second) {
-            timeline.note_booking(began * 1_000, second * 1_000);
+            timeline.note_success(began * 1_000, second * 1_000);
             in_a_row = 0;
         }
     }
@@ -281,7 +282,67 @@ fn of_failing_bookings_and_a_stop_at_one_gateway_the_later_is_the_cause_and_the_
 
         let observations = shared.observations(&words("a b c"), None, NOW * 1_000, Timestamp::from_millis(500_000));
         let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
-        let failures = experience.failures.map(|failures| (failures.since.as_millis(), failures.is_stop_at_gateway));
+        let failures =
+            experience.failures.map(|failures| (failures.since.as_millis(), failures.at == FailsAt::Gateway));
         assert_eq!(failures, Some((400_000, later == Stopped)));
     }
+}
+
+/// Returns an entry whose timeline is that of reads, in which nobody has tried to book.
+fn of_reads(entry: Entry) -> Entry {
+    let reads = entry.timeline.map(|timeline| ByRead::from_fn(|_| timeline.clone()));
+    Entry { reads, timeline: Some(Timeline::default()), failed: 0, booked: false, ..entry }
+}
+
+#[test]
+fn a_stop_in_which_only_reads_fail_is_listed_unless_another_gateway_serves_some_or_is_too_old_to_say() {
+    let stop = [of_reads(entry((Stopped, 100, 160), 5, []))];
+    let outage = |served: std::ops::Range<u64>| of_reads(entry((Gateway, 100, 160), 0, served));
+    let cases = [
+        (outage(0..0), vec![(Stopped, 100, 160)]),
+        (outage(130..160), vec![(Stopped, 100, 130)]),
+        (entry((Gateway, 100, 160), 0, []), vec![]),
+    ];
+
+    for (outage, expected) in cases {
+        assert_eq!(stops(&stop, &[about("a", outage)], None), expected);
+    }
+}
+
+#[test]
+fn seats_that_fail_lose_only_the_moment_in_which_another_gateway_has_served_them_unheard() {
+    let failing = Entry { cause: Some("seats".into()), ..of_reads(entry((FailingBookings, 100, 400), 5, [])) };
+    let outage = about("a", of_reads(entry((Gateway, 200, 210), 0, 200..210)));
+    assert_eq!(stops(&[failing], &[outage], None), [(FailingBookings, 100, 200), (FailingBookings, 210, 400)]);
+}
+
+/// Regression test: a restart had cured the gateway for 22 s, and the two stops were listed as one.
+#[test]
+fn two_stops_of_a_gateway_are_joined_only_if_it_did_not_run_in_between() {
+    let outage = [about("a", of_reads(entry((Gateway, 100, 170), 0, [])))];
+    for (started, expected) in [(150, vec![(Stopped, 100, 170)]), (126, vec![(Stopped, 100, 125), (Stopped, 150, 170)])]
+    {
+        let mut page = page(&[(Watched, 1, 125), (Watched, started, NOW)], 0);
+        page.ended.extend([entry((Stopped, 100, 125), 5, []), entry((Stopped, 150, 170), 5, [])]);
+        let mut own = Replica::of_gateway("a");
+        load(&mut own, page, NOW, 0);
+
+        let all = facts(&[&own, &record("b", &outage, None)]);
+        assert_eq!(Vec::from_iter(all.into_iter().filter(|fact| fact.0 == Stopped)), expected);
+    }
+}
+
+/// Regression test: all nodes were listed as down for a second.
+#[test]
+fn the_quick_restart_of_the_only_gateway_that_reaches_the_nodes_is_no_outage_of_theirs() {
+    let blind = gateway(&[(Watched, 1, NOW), (Down, 100, 300)]);
+    for (started, expected) in [(206, vec![]), (207, vec![(Down, 200, 207)])] {
+        assert_eq!(facts(&[&blind, &gateway(&[(Watched, 1, 200), (Watched, started, NOW)])]), expected);
+    }
+}
+
+#[test]
+fn an_outage_within_the_restart_of_another_gateway_is_listed() {
+    let restarted = gateway(&[(Watched, 1, 200), (Watched, 205, NOW)]);
+    assert_eq!(facts(&[&gateway(&[(Watched, 1, NOW), (Down, 201, 204)]), &restarted]), [(Down, 201, 204)]);
 }

@@ -1,20 +1,26 @@
 //! Counts how the reads end that precede a booking.
 
+use std::hash::BuildHasher as _;
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
+use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
-use monitor::{Read, ReadOutcome};
+use monitor::{Read, ReadAttempt, ReadOutcome};
 
-use super::{MOST_KEPT, Tally, patience, time_limit};
-use crate::{headers, locked};
+use super::{HASHER, MOST_KEPT, Tally, patience, time_limit};
+use crate::{clock, headers, locked};
 
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
 pub struct Reading {
     tally: Arc<Mutex<Tally>>,
-    read: Read,
+    kind: Read,
+    /// See [`ReadAttempt::order`].
+    order: u64,
+    began: Instant,
     /// A client that leaves sooner may have been served by another node.
     patience: Duration,
     /// When the gateway would cease to wait if its client had left.
@@ -27,12 +33,19 @@ pub struct Reading {
 
 impl Reading {
     /// Returns `None` for a call that a traveller can book without, and if the sample is full.
-    pub fn begin(head: &Parts, call: &str, tally: &Arc<Mutex<Tally>>, page_timeout: Duration) -> Option<Self> {
+    pub fn begin(
+        head: &Parts,
+        call: &str,
+        client: IpAddr,
+        tally: &Arc<Mutex<Tally>>,
+        page_timeout: Duration,
+    ) -> Option<Self> {
         if head.method != Method::GET {
             return None;
         }
 
-        let read = match call.strip_prefix("/api/integrated/vehicles")?.split('?').next()? {
+        let list = call.strip_prefix("/api/integrated/vehicles")?.split('?').next()?;
+        let kind = match list {
             "" => Read::Departures,
             rest if rest.ends_with("/seats") => Read::Seats,
             _ => return None,
@@ -41,9 +54,10 @@ impl Reading {
             return None;
         }
 
-        let now = Instant::now();
-        let (patience, due) = (patience(page_timeout), now + time_limit(page_timeout));
-        Some(Self { tally: tally.clone(), read, patience, due, waits_since: Some(now), outcome: None })
+        let order = HASHER.hash_one((client, head.headers.get(AUTHORIZATION), list));
+        let began = Instant::now();
+        let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
+        Some(Self { tally: tally.clone(), kind, order, began, patience, due, waits_since: Some(began), outcome: None })
     }
 
     /// Takes the head of the response.
@@ -78,7 +92,13 @@ impl Drop for Reading {
 
         let mut tally = locked(&self.tally);
         if tally.reads.len() < MOST_KEPT {
-            tally.reads.extend(outcome.map(|outcome| (self.read, outcome)));
+            let began = clock::now().saturating_sub(self.began.elapsed());
+            tally.reads.extend(outcome.map(|outcome| ReadAttempt {
+                kind: self.kind,
+                order: self.order,
+                began,
+                outcome,
+            }));
         }
     }
 }
@@ -95,11 +115,23 @@ mod tests {
     use crate::gateway::Target;
     use crate::testing::{VISITOR, configuration, gateway, get, serve};
 
+    impl Tally {
+        pub fn read_outcomes(&self) -> Vec<(Read, ReadOutcome)> {
+            self.reads.iter().map(|read| (read.kind, read.outcome)).collect()
+        }
+    }
+
     #[test]
     fn a_read_of_departures_or_seats_counts_if_it_is_served_fails_or_is_waited_for_in_vain() {
         let tally = Arc::default();
         let read = |rest: &str| {
-            Reading::begin(&get("/", &[]), &format!("/api/integrated/vehicles{rest}"), &tally, ANSWERS_WITHIN)
+            Reading::begin(
+                &get("/", &[]),
+                &format!("/api/integrated/vehicles{rest}"),
+                VISITOR.address,
+                &tally,
+                ANSWERS_WITHIN,
+            )
         };
         assert!(read("/7").is_none());
 
@@ -121,7 +153,21 @@ mod tests {
             (Read::Departures, ReadOutcome::Unanswered),
             (Read::Departures, ReadOutcome::ServedLate),
         ];
-        assert_eq!(locked(&tally).reads, expected);
+        assert_eq!(locked(&tally).read_outcomes(), expected);
+    }
+
+    #[test]
+    fn reads_are_of_one_order_if_one_client_asks_for_one_list_with_one_token() {
+        let order = |rest: &str, client: [u8; 4], token| {
+            let (head, call) = (get("/", &[("authorization", token)]), format!("/api/integrated/vehicles{rest}"));
+            Reading::begin(&head, &call, client.into(), &Arc::default(), ANSWERS_WITHIN).unwrap().order
+        };
+
+        let first = order("/7/seats", [10, 0, 0, 1], "a");
+        assert_eq!(order("/7/seats?since=3", [10, 0, 0, 1], "a"), first);
+        assert_ne!(order("/8/seats", [10, 0, 0, 1], "a"), first);
+        assert_ne!(order("/7/seats", [10, 0, 0, 2], "a"), first);
+        assert_ne!(order("/7/seats", [10, 0, 0, 1], "b"), first);
     }
 
     /// Regression test: everything was said to work while a proxy cut off the seats.
@@ -146,7 +192,7 @@ mod tests {
             let response = gateway.answer(target, get("/", &[]), Bytes::new(), VISITOR, None).await;
             let _ = axum::body::to_bytes(response.into_body(), usize::MAX).await;
 
-            assert_eq!(locked(&gateway.nodes[0].attempts).reads, [(Read::Departures, outcome)]);
+            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Read::Departures, outcome)]);
         }
     }
 }

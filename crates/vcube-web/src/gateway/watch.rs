@@ -141,7 +141,7 @@ mod tests {
             }
 
             let _ended = gateway.nodes[0].following.lock().await;
-            assert_eq!(locked(&gateway.nodes[0].attempts).reads, [(Read::Departures, outcome)]);
+            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Read::Departures, outcome)]);
         }
     }
 }

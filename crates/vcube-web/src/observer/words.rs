@@ -164,6 +164,7 @@ fn remedy(advice: &Advice, status: &Status, nodes: &[Node]) -> String {
         Remedy::Stop => format!("stop {which}, or open its ports"),
         Remedy::Start => format!("start {which}"),
         Remedy::Restart => format!("restart {which}"),
+        Remedy::RepairLink if labels.is_empty() => "check the network between this gateway and the nodes".to_owned(),
         Remedy::RepairLink => format!("check the network of {which}"),
         Remedy::ReadLog => format!("read the log of {which}, then check the network"),
         Remedy::Unknown if labels.is_empty() && status.answering() == 0 => {

@@ -159,6 +159,7 @@ impl Gateway {
             attempts: Attempts::default(),
             booked_at: None,
             failed_in_a_row: 0,
+            reads: monitor::ByRead::default(),
             lost_gateways: Vec::new(),
             now,
         });

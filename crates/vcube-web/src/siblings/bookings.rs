@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Standing, Verdict};
+use monitor::{Account, ByRead, ReadAccount, Standing, Verdict};
 use serde::{Deserialize, Serialize};
 
 /// Each booking that another gateway names is searched for at every review, so no more than this many are taken.
@@ -24,6 +24,16 @@ pub struct Latest {
     served: Vec<(u64, String)>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     verdicts: BTreeMap<String, AgedVerdict>,
+    #[serde(default)]
+    reads: ByRead<AgedReads>,
+}
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct AgedReads {
+    served_ms_ago: Option<u64>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    failing: Vec<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -54,6 +64,10 @@ impl Latest {
             unserved: account.unserved,
             served: account.served.into_iter().map(|(booking, node)| (booking, key(node))).collect(),
             verdicts: account.verdicts.into_iter().map(|(node, verdict)| (key(node), aged(verdict))).collect(),
+            reads: ByRead::from_fn(|read| AgedReads {
+                served_ms_ago: account.reads[read].served_at.map(ms_ago),
+                failing: account.reads[read].failing.iter().map(|node| key(*node)).collect(),
+            }),
         }
     }
 
@@ -77,6 +91,10 @@ impl Latest {
                 .iter()
                 .filter_map(|(key, verdict)| Some((position(key)?, dated(verdict))))
                 .collect(),
+            reads: ByRead::from_fn(|read| ReadAccount {
+                served_at: self.reads[read].served_ms_ago.map(ago),
+                failing: self.reads[read].failing.iter().filter_map(|key| position(key)).collect(),
+            }),
         }
     }
 
@@ -108,6 +126,10 @@ mod tests {
             unserved: vec![7],
             served: vec![(8, node)],
             verdicts: [(node, Verdict { standing: Standing::Blamed, at: second(from + 2) })].into(),
+            reads: ByRead::from_fn(|read| ReadAccount {
+                served_at: Some(second(from + read as u64)),
+                failing: [node].into(),
+            }),
         }
     }
 

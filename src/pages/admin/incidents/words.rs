@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use monitor::Failing;
+use monitor::{Failing, Read};
 use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source};
 
 use crate::api_service::failover::Duration;
@@ -69,7 +69,13 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
         parts.push(problems().without_nodes.fill([&names(incident, urls)]));
     }
     parts.extend(hosts(incident.gateway.as_slice()).map(|host| record().at_gateway.fill([&host])));
-    parts.extend(incident.lost_attempts().map(attempts));
+    match incident.failing_read() {
+        Some(Read::Departures) => parts.push(record().no_departures.to_owned()),
+        Some(Read::Seats) => parts.push(record().no_seats.to_owned()),
+        None => {}
+    }
+    let is_worth_saying = |failed: &u32| *failed > 0 || incident.failing_read().is_none();
+    parts.extend(incident.lost_attempts().filter(is_worth_saying).map(attempts));
 
     let impact = match incident.impact {
         _ if incident.outage.is_some() => None,
@@ -95,7 +101,7 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     let is_shared = incident.source == Source::Gateways;
     let Requests { moved, failed, longest_ms } = incident.requests;
     let mut facts = Vec::new();
-    if let Some(cause) = &incident.cause {
+    if let Some(cause) = incident.cause.as_ref().filter(|_| incident.failing_read().is_none()) {
         let lead = chart().lead.fill([text.cause]);
         facts.push(match incident.failing() {
             Some(Failing::Bookings) => problems().only_bookings.to_owned(),
@@ -232,6 +238,10 @@ mod tests {
             ),
             (of_gateways(Kind::Stopped, &[]), "no booking attempt failed"),
             (Incident { failed_attempts: 1, ..of_gateways(Kind::FailingBookings, &[]) }, "1 booking attempt failed"),
+            (
+                Incident { cause: Some("seats".into()), ..of_gateways(Kind::FailingBookings, &[]) },
+                "the seats did not load",
+            ),
             (incident(Kind::Unwatched, &[], 0, Some(1)), ""),
         ];
         for (incident, expected) in cases {

@@ -1,0 +1,164 @@
+//! Travellers who get the departures or the seats from no node. They cannot book either, although no attempt of theirs fails.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use failover::Timestamp;
+
+use crate::policy::{READS_FAIL_FOR, STABLE_AFTER};
+use crate::streak::Streak;
+use crate::{Attempt, Attempts, ByRead, FailsAt, Failures, Outcome, Read, ReadAttempt, ReadOutcome};
+
+/// What one gateway tells the others about one kind of read. A page may ask each node through another gateway.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ReadAccount {
+    /// When one was last served through it.
+    pub served_at: Option<Timestamp>,
+    /// The nodes that have failed one there, since it last heard that one was served.
+    pub failing: BTreeSet<usize>,
+}
+
+#[derive(Debug, Default)]
+pub struct Shutout {
+    kinds: ByRead<OfKind>,
+    /// The nodes whose failures nothing would excuse; `None` during a stop.
+    sound: Option<BTreeSet<usize>>,
+}
+
+#[derive(Debug, Default)]
+struct OfKind {
+    /// When one was last served, through any gateway.
+    served_at: Option<Timestamp>,
+    served_here_at: Option<Timestamp>,
+    /// The sound nodes that have failed one here since, each with the last time.
+    failing: BTreeMap<usize, Timestamp>,
+    failing_elsewhere: BTreeSet<usize>,
+    /// Those that have failed since no sound node was left to try.
+    streak: Streak,
+    /// Those that have failed in a row during the present stop. Only the record needs them.
+    in_stop: Streak,
+    /// How many have failed that the record has yet to take.
+    failed: u32,
+}
+
+impl Shutout {
+    /// Continues the problem of an earlier run that ended `at` this time.
+    pub fn resume(&mut self, read: Read, nodes: usize, at: Timestamp) {
+        self.kinds[read].failing = (0..nodes).map(|node| (node, at)).collect();
+        self.kinds[read].streak = Streak::resumed(at.saturating_sub(READS_FAIL_FOR), at);
+    }
+
+    /// Takes which nodes are `sound` now; `None` during a stop.
+    pub fn follow(&mut self, sound: Option<BTreeSet<usize>>, now: Timestamp) {
+        for read in Read::ALL {
+            let kind = &mut self.kinds[read];
+            kind.failing.retain(|_, at| now.since(*at) < STABLE_AFTER);
+            if !kind.turns_all_away(sound.as_ref()) {
+                kind.streak = Streak::default();
+            }
+            if sound.is_some() {
+                kind.in_stop = Streak::default();
+            }
+
+            kind.streak.review(0, now);
+            kind.in_stop.review(0, now);
+        }
+        self.sound = sound;
+    }
+
+    /// Takes a read that has failed. The error of a node that is not `telling` may only say that it lacks the route.
+    pub fn fail(&mut self, node: usize, read: ReadAttempt, is_telling: bool, now: Timestamp) {
+        let kind = &mut self.kinds[read.kind];
+        // One that hangs ends long after another node has served its traveller.
+        if kind.served_at > Some(read.began) {
+            return;
+        }
+
+        kind.failed = kind.failed.saturating_add(1);
+        let outcome = if read.outcome == ReadOutcome::Unanswered { Outcome::Unanswered } else { Outcome::Failed };
+        let attempt = Attempt { booking: None, order: read.order, began: read.began, outcome };
+        let Some(sound) = &self.sound else { return kind.in_stop.fail(attempt, now) };
+
+        if sound.contains(&node) {
+            kind.failing.insert(node, now);
+        }
+        if kind.turns_all_away(Some(sound)) && (is_telling || outcome == Outcome::Unanswered) {
+            kind.streak.fail(attempt, now);
+        }
+    }
+
+    /// Records that a read was served through this gateway.
+    pub fn serve(&mut self, read: Read, now: Timestamp) {
+        self.kinds[read].served_here_at = Some(now);
+        self.hear_of_served(read, now);
+    }
+
+    /// Records that a booking has succeeded at this time.
+    pub fn hear_of_success(&mut self, at: Timestamp) {
+        for read in Read::ALL {
+            self.kinds[read].end_streaks(at);
+        }
+    }
+
+    /// Takes the accounts of the gateways that can be heard.
+    pub fn hear<'a>(&mut self, accounts: impl Iterator<Item = &'a ByRead<ReadAccount>> + Clone) {
+        for read in Read::ALL {
+            if let Some(at) = accounts.clone().filter_map(|account| account[read].served_at).max() {
+                self.hear_of_served(read, at);
+            }
+            self.kinds[read].failing_elsewhere =
+                accounts.clone().flat_map(|account| &account[read].failing).copied().collect();
+        }
+    }
+
+    /// Whoever gets the seats needs no departures.
+    fn hear_of_served(&mut self, read: Read, at: Timestamp) {
+        for passed in Read::ALL.into_iter().filter(|passed| *passed <= read) {
+            let kind = &mut self.kinds[passed];
+            kind.served_at = kind.served_at.max(Some(at));
+            kind.failing.retain(|_, failed_at| *failed_at > at);
+            kind.end_streaks(at);
+        }
+    }
+
+    /// Returns what to tell the other gateways.
+    pub fn account(&self) -> ByRead<ReadAccount> {
+        ByRead::from_fn(|read| {
+            let kind = &self.kinds[read];
+            ReadAccount { served_at: kind.served_here_at, failing: kind.failing.keys().copied().collect() }
+        })
+    }
+
+    /// Returns what has become of the reads since the last call.
+    pub fn take_attempts(&mut self) -> ByRead<Attempts> {
+        ByRead::from_fn(|read| {
+            let kind = &mut self.kinds[read];
+            // Many fail at once in the moment before their pages go around this gateway.
+            let failed_in_a_row = if kind.in_stop.is_long() { kind.in_stop.weight() } else { 0 };
+            Attempts { failed: std::mem::take(&mut kind.failed), succeeded_at: kind.served_at, failed_in_a_row }
+        })
+    }
+
+    /// Returns the problem, if there is one.
+    pub fn failures(&self, succeeded_at: Option<Timestamp>) -> Option<Failures> {
+        let read = Read::ALL.into_iter().find(|read| self.kinds[*read].is_problem())?;
+        let since = self.kinds[read].streak.failures(succeeded_at)?.since;
+        Some(Failures { since, attempts: 0, at: FailsAt::Read(read) })
+    }
+}
+
+impl OfKind {
+    fn is_problem(&self) -> bool {
+        self.streak.is_long() && self.streak.lasted() >= READS_FAIL_FOR
+    }
+
+    /// Returns whether no node is left to try. Once that is a problem, a further node has to serve before it counts.
+    fn turns_all_away(&self, sound: Option<&BTreeSet<usize>>) -> bool {
+        let has_failed = |node| self.failing.contains_key(node) || self.failing_elsewhere.contains(node);
+        !self.failing.is_empty() && (self.is_problem() || sound.is_some_and(|sound| sound.iter().all(has_failed)))
+    }
+
+    fn end_streaks(&mut self, at: Timestamp) {
+        self.streak.succeed(at);
+        self.in_stop.succeed(at);
+    }
+}

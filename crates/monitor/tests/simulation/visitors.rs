@@ -1,0 +1,242 @@
+//! Travellers who have to load the seats before they can book. They use the second of two gateways, and the page the first.
+
+use monitor::{Bookings, FailsAt, Fault, Key, Read, Remedy};
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use crate::cluster::Defect::{self, *};
+use crate::cluster::{Class, Effect};
+use crate::gateway::{Gateway, calendar_ms, origin};
+use crate::page::{Page, SECOND};
+use crate::rules::after;
+
+/// The page shows within this many seconds that nobody gets the seats, and the record dates that within the second figure.
+const SHOWS_WITHIN: u64 = 30;
+const INEXACT_BY: u64 = 7;
+
+const BLIND: [Option<Defect>; 3] = [Some(HiddenFrom(1)); 3];
+const FAILING: Defect = Requests(Class::Seats, Effect::Fail, 100);
+
+fn night_with(defects: &[Option<Defect>]) -> Page {
+    let mut page = after(0, &[]);
+    page.is_night = true;
+    page.gateways.push(Gateway::start(1, &page.cluster, page.now));
+    page.pass(20);
+    page.cluster.defects = defects.iter().enumerate().filter_map(|(node, defect)| Some((node, (*defect)?))).collect();
+    page
+}
+
+/// Asks one node after the other for the seats, each through the `gateway` for it. Returns whether any serves them.
+fn load_seats(page: &mut Page, traveller: u64, gateway: impl Fn(usize) -> usize) -> bool {
+    let mut began = page.now;
+    page.cluster.nodes().any(|node| {
+        let effect = page.gateways[gateway(node)].read(&page.cluster, node, Read::Seats, traveller, began);
+        // A page does not wait for a silent node before it asks the next.
+        began = began + effect.took().min(SECOND / 4);
+        matches!(effect, Effect::Delay(_))
+    })
+}
+
+/// Lets a second pass in which a traveller wants the seats, and books nothing. Returns whether they have got them.
+fn visit(page: &mut Page, traveller: u64, goes_around: bool) -> bool {
+    let is_served = load_seats(page, traveller, |_| 1) || (goes_around && load_seats(page, traveller, |_| 0));
+    page.pass(1);
+    is_served
+}
+
+/// Returns the seconds since `began_ms` in which each stop or failure of bookings has begun and ended.
+fn listed(page: &mut Page, began_ms: u64) -> Vec<(u64, u64)> {
+    let second = |ms: u64| ms.saturating_sub(began_ms) / 1_000;
+    let of_bookings = page.load_history().incidents.iter().filter(|one| one.kind.is_of_bookings());
+    of_bookings.map(|one| (second(one.began), second(one.span().end))).collect()
+}
+
+fn defects() -> impl Strategy<Value = Vec<Option<Defect>>> {
+    let of_node = [None, Some(FAILING), Some(Requests(Class::Seats, Effect::Hang, 100)), Some(HiddenFrom(1))];
+    prop_oneof![1 => Just(BLIND.to_vec()), 3 => prop::collection::vec(prop::sample::select(of_node.to_vec()), 3)]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 200, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn nobody_can_book_for_just_as_long_as_nobody_gets_the_seats(
+        defects in defects(),
+        goes_around: bool,
+        is_deaf: bool,
+        are_departures_served: bool,
+        lasts in 35..70_u64,
+    ) {
+        let mut page = night_with(&defects);
+        // Only the outage of a gateway makes the others record their reads.
+        page.gateways[1].is_deaf = is_deaf && defects == BLIND;
+        let began_ms = calendar_ms(page.now);
+
+        let mut is_served = true;
+        for second in 0..lasts {
+            if are_departures_served {
+                page.gateways[0].read(&page.cluster, 0, Read::Departures, second, page.now);
+            }
+            is_served = visit(&mut page, second, goes_around);
+            let is_said = page.status().bookings == Bookings::No;
+            prop_assert!(is_said != is_served || (!is_said && second < SHOWS_WITHIN), "at {second} s");
+        }
+
+        page.cluster.defects.clear();
+        for second in lasts..lasts + 20 {
+            visit(&mut page, second, goes_around);
+        }
+        prop_assert_ne!(page.status().bookings, Bookings::No);
+
+        let listed = listed(&mut page, began_ms);
+        let is_whole = matches!(listed[..], [(began, ended)] if began <= INEXACT_BY && ended.abs_diff(lasts) <= INEXACT_BY);
+        prop_assert!(if is_served { listed.is_empty() } else { is_whole }, "{listed:?}");
+    }
+}
+
+#[test]
+fn the_page_says_whether_the_seats_fail_at_the_nodes_or_at_the_gateway_of_the_travellers() {
+    for (defects, at, gateway) in
+        [([Some(FAILING); 3], FailsAt::Read(Read::Seats), None), (BLIND, FailsAt::Gateway, Some(origin(1)))]
+    {
+        let mut page = night_with(&defects);
+        for second in 0..SHOWS_WITHIN {
+            visit(&mut page, second, false);
+        }
+
+        let fault = page.status().problem(Key::FailingBookings).map(|problem| problem.fault);
+        assert_eq!(fault, Some(Fault::FailingBookings { attempts: 0, at }));
+        let open: Vec<_> = page.history.open_failures().map(|one| (one.failing_read(), one.gateway.clone())).collect();
+        assert_eq!(open, [(Some(Read::Seats), gateway)]);
+    }
+}
+
+#[test]
+fn one_kiosk_that_keeps_asking_for_the_same_seats_raises_no_alarm() {
+    for defects in [[Some(FAILING); 3], BLIND] {
+        let mut page = night_with(&defects);
+        for _ in 0..60 {
+            visit(&mut page, 0, false);
+        }
+        assert_eq!(listed(&mut page, 0), []);
+    }
+}
+
+#[test]
+fn seats_that_do_not_load_are_no_outage_while_those_who_have_them_go_on_booking() {
+    for defects in [[Some(FAILING); 3], BLIND] {
+        let mut page = night_with(&defects);
+        for second in 0..60 {
+            if second % 10 == 0 {
+                page.gateways[0].book(&page.cluster, 0, page.now);
+            }
+            visit(&mut page, second, false);
+        }
+        assert_eq!(listed(&mut page, 0), []);
+    }
+}
+
+#[test]
+fn the_reads_that_fail_in_a_stop_of_the_cluster_are_no_problem_of_their_own_and_do_not_outlast_it() {
+    let mut page = night_with(&[Some(Killed); 3]);
+    for second in 0..40 {
+        visit(&mut page, second, true);
+    }
+    page.cluster.defects.clear();
+    page.pass(40);
+
+    assert_eq!((listed(&mut page, 0).len(), page.status().bookings), (1, Bookings::Yes));
+}
+
+/// Returns a page whose travellers have got no seats for 40 s.
+fn shut_out() -> Page {
+    let mut page = night_with(&[Some(FAILING); 3]);
+    for second in 0..40 {
+        visit(&mut page, second, false);
+    }
+    page
+}
+
+#[test]
+fn the_nodes_that_fail_the_seats_are_the_only_line_of_advice() {
+    let advice = shut_out().status().advice.clone();
+    assert_eq!(
+        Vec::from_iter(advice.into_iter().map(|line| (line.remedy, line.nodes))),
+        [(Remedy::ReadLog, vec![0, 1, 2])]
+    );
+}
+
+#[test]
+fn seats_that_do_not_load_stay_one_outage_over_a_restart_of_the_gateway_a_short_stop_and_the_return_of_a_node() {
+    let mut page = shut_out();
+    page.gateways[1].restart(&page.cluster, page.now);
+
+    for second in 40..150 {
+        match second {
+            60 => page.cluster.defects.extend([(0, Killed), (1, Killed)]),
+            66 => page.cluster.defects.truncate(4),
+            130 => page.cluster.defects.truncate(3),
+            _ => {}
+        }
+        visit(&mut page, second, false);
+        assert!(page.gateways[1].status().problem(Key::FailingBookings).is_some(), "at {second} s");
+    }
+    assert_eq!(page.load_history().incidents.iter().filter(|one| one.failing_read().is_some()).count(), 1);
+}
+
+#[test]
+fn seats_that_do_not_load_cease_to_count_a_minute_after_the_last_traveller_and_are_listed_until_that_one() {
+    let mut page = shut_out();
+    let began_ms = calendar_ms(page.now) - 40_000;
+    page.pass(70);
+
+    assert_ne!(page.status().bookings, Bookings::No);
+    assert_eq!(listed(&mut page, began_ms), [(0, 39)]);
+}
+
+#[test]
+fn many_pages_that_fail_at_a_blind_gateway_at_once_before_they_go_around_it_do_not_make_the_quiet_time_a_stop() {
+    let mut page = night_with(&BLIND);
+    page.pass(40);
+    for traveller in 0..10 {
+        load_seats(&mut page, traveller, |_| 1);
+    }
+    page.pass(1);
+    visit(&mut page, 0, true);
+    page.pass(20);
+
+    assert_eq!(listed(&mut page, 0), []);
+}
+
+/// Regression test: no gateway saw all nodes fail.
+#[test]
+fn travellers_who_ask_each_node_through_another_gateway_are_turned_away_too() {
+    let mut page = night_with(&[Some(FAILING); 3]);
+    for second in 0..SHOWS_WITHIN {
+        load_seats(&mut page, second, |node| node % 2);
+        page.pass(1);
+    }
+    assert_eq!(page.status().bookings, Bookings::No);
+}
+
+#[test]
+fn an_outage_of_the_seats_keeps_its_beginning_when_the_departures_fail_too() {
+    let mut page = night_with(&[Some(FAILING); 3]);
+    let began_ms = calendar_ms(page.now);
+    for second in 0..70 {
+        if second == 40 {
+            page.cluster
+                .defects
+                .extend(page.cluster.nodes().map(|node| (node, Requests(Class::Departures, Effect::Fail, 100))));
+        }
+        for node in page.cluster.nodes() {
+            page.gateways[1].read(&page.cluster, node, Read::Departures, second, page.now);
+        }
+        visit(&mut page, second, false);
+    }
+
+    let history = page.load_history();
+    let open: Vec<_> =
+        history.open_failures().map(|one| ((one.began - began_ms) / 1_000, one.failing_read())).collect();
+    assert_eq!(open, [(0, Some(Read::Departures))]);
+}

@@ -1,0 +1,167 @@
+//! Joins the gateways' accounts of one topic. An outage is one incident however many have seen it, and none if another gateway knows
+//! better.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::incident::Topic;
+use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
+use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
+
+const SHORTEST_REFUTATION_MS: u64 = 2_000;
+/// A beginning was seen if a gateway had watched for this time. Two that resume together do not do so in the same millisecond.
+const SEEN_AFTER_MS: u64 = 1_000;
+
+/// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
+pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
+    let unrefuted = unrefuted_times(topic, witnesses);
+    let mut accounts: Vec<&Incident> = Vec::new();
+    let mut lockouts = Vec::new();
+    for witness in witnesses {
+        let mut own = Vec::new();
+        for account in witness.incidents_of(topic) {
+            let mut times = Vec::new();
+            if account.kind.is_of_bookings() && !account.is_time_uncertain {
+                times = lockout::times(account, witness, witnesses, &unrefuted);
+            }
+            if !account.is_refuted || !times.is_empty() {
+                accounts.push(account);
+            }
+            own.extend(times);
+        }
+
+        let own: Spans = own.into_iter().collect();
+        lockouts.extend(own.iter().chain(lockout::restarts(&own, witness, witnesses)).map(|time| (time, witness)));
+    }
+
+    let seen: Spans = unrefuted.iter().chain(lockouts.iter().map(|(time, _)| time.clone())).collect();
+    let spans: Spans = seen.iter().map(|span| span.start..lasted_until(span.end, &seen, witnesses, watched)).collect();
+    let spans: Vec<_> = spans.iter().collect();
+
+    let mut parts = vec![Vec::new(); spans.len()];
+    for account in accounts {
+        let first = spans.partition_point(|span| span.end <= account.began);
+        for place in (first..spans.len()).take_while(|place| spans[*place].start < account.span().end) {
+            parts[place].push(account);
+        }
+    }
+
+    let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
+    let mut incidents: Vec<Incident> = incidents.collect();
+    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
+        name_gateway(stop, &unrefuted, &lockouts);
+    }
+    incidents
+}
+
+/// Returns when a gateway has recorded a topic, and no other knows better.
+fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
+    // Most accounts have the same refutations.
+    let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
+    // Where records cannot be aligned, an incident stays.
+    let mut seen = Vec::new();
+    for witness in witnesses {
+        let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
+        for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
+            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
+                seen.push(account.span());
+            } else if account.kind != Kind::FailingBookings {
+                // No check shows failing bookings, so they have only the times of their lockouts.
+                groups.entry(Claim::of(account)).or_default().extend(outdated.gaps(account.span()).iter());
+            }
+        }
+    }
+
+    for (claim, spans) in groups {
+        let refuted = refutations(topic, claim, witnesses);
+        let rest = spans.into_iter().collect::<Spans>().without(&refuted);
+        seen.extend(rest.iter().filter(|time| !is_quick_restart(time, witnesses)));
+    }
+    seen.into_iter().collect()
+}
+
+/// Returns whether a time is just that of a gateway's restart. What that has refuted before and after it was not so during it either.
+fn is_quick_restart(time: &Range<u64>, witnesses: &[Witness]) -> bool {
+    time.end - time.start <= QUICK_RESTART_MS && witnesses.iter().flat_map(Witness::pauses).any(|pause| pause == *time)
+}
+
+/// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that
+/// lasts, the present counts. One gateway is the last to see the end of any stop, so it has to be alone with it for a while.
+fn name_gateway(stop: &mut Incident, common: &Spans, lockouts: &[(Range<u64>, &Witness)]) {
+    let latest = lockouts.iter().filter(|(time, _)| stop.span().contains(&time.start)).max_by_key(|(time, _)| time.end);
+    let Some((_, witness)) = latest else { return };
+
+    let from = if stop.is_open() { witness.heard_at.saturating_sub(FINDS_ALL_WITHIN_MS) } else { stop.began };
+    if !common.overlaps(from..stop.span().end) {
+        stop.gateway = Some(witness.origin.clone());
+        stop.subject.clear();
+        let accounts = witness.incidents_of(&stop.topic()).iter().filter(|account| account.overlaps(stop));
+        let read = accounts.flat_map(Incident::much_failed_reads).map(|(read, _)| read).min();
+        stop.cause = read.filter(|_| stop.lost_attempts() == Some(0)).map(|read| read.as_str().to_owned());
+    }
+}
+
+/// Returns until when a problem may have lasted that was `seen` until `end`. After a gap, gateways return one by one, and the one
+/// that knows of the problem need not be the first.
+fn lasted_until(end: u64, seen: &Spans, witnesses: &[Witness], watched: &Spans) -> u64 {
+    let watched_again = watched.within(end..OPEN).next().map_or(OPEN, |span| span.start);
+    if watched_again == end {
+        return end;
+    }
+
+    let next = seen.within(watched_again..watched_again.saturating_add(FINDS_ALL_WITHIN_MS)).next();
+    let begins_run = |at: &u64| witnesses.iter().flat_map(|witness| &witness.runs).any(|run| run.span.start == *at);
+    next.map(|span| span.start).filter(begins_run).unwrap_or(watched_again)
+}
+
+/// Returns whether an incident rests on what travellers have met with. A gateway that has reached the nodes meanwhile does not
+/// refute it, because they may not have used that gateway.
+fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
+    match account.kind {
+        Kind::FailingCalls => !account.is_probed,
+        Kind::Unstable => witnesses.iter().any(|witness| witness.has_seen_calls_fail_during(account)),
+        _ => false,
+    }
+}
+
+/// Returns when any gateway knows better than one that has recorded `topic`.
+fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
+    let mut all = Vec::new();
+    for witness in witnesses {
+        all.extend(witness.refutes(topic, claim).iter());
+    }
+
+    // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
+    let all: Spans = all.into_iter().collect();
+    all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
+}
+
+/// Returns the incident that lasted for `span`, from the gateways' accounts of it.
+fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<Incident> {
+    // The gateway with the best view misses the fewest nodes, for the shortest time.
+    let best = accounts.iter().min_by_key(|one| (one.subject.len(), one.lasted_ms(OPEN)))?;
+    // Travellers may fail at one step first, and then at another.
+    let latest = accounts.iter().filter(|one| one.kind == Kind::FailingBookings).max_by_key(|one| one.span().end);
+    let has_booked = accounts.iter().any(|one| one.impact == Impact::Continued && one.begins_about_with(&span));
+    let failed = || accounts.iter().map(|one| one.failed_in(&span));
+
+    let ended = Some(span.end).filter(|end| *end != OPEN);
+    let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
+    Some(Incident {
+        began: span.start,
+        is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
+        ended,
+        end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
+        found_at: watched_again.filter(|at| *at < span.end),
+        is_time_uncertain: accounts.iter().all(|one| one.is_time_uncertain),
+        failed_attempts: failed().flatten().fold(0, u32::saturating_add),
+        has_uncounted_attempts: failed().any(|count| count.is_none()),
+        impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
+        cause: latest.unwrap_or(best).cause.clone(),
+        is_refuted: false,
+        timeline: None,
+        reads: None,
+        booked_after_ms: None,
+        ..(*best).clone()
+    })
+}
