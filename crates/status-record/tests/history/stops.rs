@@ -217,12 +217,17 @@ fn the_stop_of_a_gateway_that_has_restarted_without_a_network_is_refuted_by_the_
 }
 
 /// The second of two gateways has lost its way to the nodes. In one story the travellers are moved to the first after 40 s, and in
-/// the other a single one books there after 3 s.
+/// another a single one books there after 3 s. The build of the last has timelines, but none of reads.
 #[test]
-fn the_stops_in_records_that_a_build_without_timelines_wrote_are_listed_as_they_were() {
-    for (story, expected) in [("moved", (40, Some(480))), ("last-booking", (51, Some(612)))] {
+fn the_stops_in_records_that_earlier_builds_wrote_are_listed_as_they_were() {
+    let stories = [
+        ("f81d667/moved", (40, Some(480))),
+        ("f81d667/last-booking", (51, Some(612))),
+        ("dfc34a7/blind", (53, Some(660))),
+    ];
+    for (story, expected) in stories {
         let pages = [0, 1].map(|gateway| {
-            let json = std::fs::read(format!("../../tests/fixtures/record/f81d667/{story}-{gateway}.json")).unwrap();
+            let json = std::fs::read(format!("../../tests/fixtures/record/{story}-{gateway}.json")).unwrap();
             serde_json::from_slice::<Page>(&json).unwrap()
         });
         let origins = ["first".to_owned(), pages[0].ended[0].gateway.clone().unwrap()];
