@@ -9,7 +9,7 @@ use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::merge::merge;
 use crate::witness::{Witness, widened};
-use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, outdated};
+use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, disproof, outdated};
 
 /// Its times are those of the middle one of the gateways' clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,6 +39,7 @@ impl History {
         let ahead_ms = middle(&replicas.iter().map(|replica| replica.ahead_ms).collect::<Vec<_>>());
         let mut witnesses: Vec<_> = replicas.iter().map(|replica| Witness::new(replica, machines, ahead_ms)).collect();
         outdated::mark(&mut witnesses);
+        disproof::mark(&mut witnesses);
         let complete_from = witnesses.iter().filter_map(|witness| witness.complete_from).max().unwrap_or(0);
 
         let runs = || witnesses.iter().flat_map(|witness| &witness.runs);

@@ -20,12 +20,14 @@
 //! | `history` | that, together with the incidents of the browser |
 //! | `lockout` | when travellers were turned away at one gateway, and nobody booked at any |
 //! | `outdated` | what a gateway keeps open only because it cannot see the end |
+//! | `disproof` | what its checks have found although people were booking |
 //! | `recurrence` | what is listed of a problem that comes and goes |
 //! | `observations` | what a page's monitor takes from it |
 //!
 //! This crate is pure, and internal to the programs of this repository. Times are in milliseconds since 1970.
 
 mod clock;
+mod disproof;
 mod format;
 mod history;
 mod incident;

@@ -89,7 +89,7 @@ impl Whole<'_> {
     }
 }
 
-fn outages_seen_by_others<'a>(own: &'a Witness, all: &'a [Witness]) -> impl Iterator<Item = &'a Incident> {
+pub(crate) fn outages_seen_by_others<'a>(own: &'a Witness, all: &'a [Witness]) -> impl Iterator<Item = &'a Incident> {
     let others = all.iter().filter(|other| other.origin != own.origin);
     others.flat_map(|other| other.incidents_of(&(Kind::Gateway, vec![own.origin.clone()])))
 }

@@ -23,7 +23,7 @@ const UNDER_WAY_MS: u64 = 1_000;
 /// A booking may succeed this long before the repair that has allowed it is noticed.
 const END_SHOWS_WITHIN_MS: u64 = 2_000;
 /// A booking may succeed this long before the checks see that a stop is over, because they may wait for a timeout first.
-const STOP_CLEARS_WITHIN_MS: u64 = 6_000;
+pub(crate) const STOP_CLEARS_WITHIN_MS: u64 = 6_000;
 
 /// What an observer knows at one moment.
 pub struct Moment<'a> {

@@ -22,7 +22,7 @@ pub(crate) struct Witness {
     pub is_lost: bool,
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
     pub runs: Vec<Run>,
-    /// When its entries of a topic have merely repeated what it knew before. See [`crate::outdated`].
+    /// When its entries of a topic do not count. See [`crate::outdated`] and [`crate::disproof`].
     pub outdated: BTreeMap<Topic, Spans>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,

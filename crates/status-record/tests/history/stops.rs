@@ -351,3 +351,38 @@ fn an_outage_within_the_restart_of_another_gateway_is_listed() {
     let restarted = gateway(&[(Watched, 1, 200), (Watched, 205, NOW)]);
     assert_eq!(facts(&[&gateway(&[(Watched, 1, NOW), (Down, 201, 204)]), &restarted]), [(Down, 201, 204)]);
 }
+
+/// Returns the entries of a gateway whose checks of all three nodes have failed, while it has seen bookings in these seconds.
+fn failing_checks(booked: impl IntoIterator<Item = u64>) -> Vec<Entry> {
+    let down = |node| Entry { nodes: vec![node], ..earlier((Down, 98, 165), 0, false) };
+    vec![down(0), down(1), down(2), Entry { nodes: vec![0, 1, 2], ..entry((Stopped, 100, 160), 0, booked) }]
+}
+
+/// Regression test: a filter held the checks of the only gateway, and the list had an outage in which every booking had succeeded.
+#[test]
+fn the_bookings_in_a_stop_disprove_it_and_the_death_of_all_nodes_without_any_other_gateway() {
+    let listed = |booked: std::ops::Range<u64>| facts(&[&record("a", &failing_checks(booked.step_by(3)), None)]);
+    assert_eq!(listed(102..160), []);
+    assert_eq!(listed(102..121), [(Stopped, 121, 160), (Down, 121, 165), (Down, 121, 165), (Down, 121, 165)]);
+    assert_eq!(listed(157..160)[0], (Stopped, 100, 160), "they have only shown its end");
+}
+
+/// Regression test: the only gateway that reached the nodes kept crashing, and all of them were listed as down.
+#[test]
+fn the_bookings_at_a_gateway_whose_runs_are_too_short_for_its_checks_to_count_disprove_the_stop_of_another() {
+    let starts = (96..170).step_by(8);
+    let mut page = page(&Vec::from_iter(starts.clone().map(|at| (Watched, at, at + 7))), 0);
+    page.ended.extend(starts.map(|at| about("a", entry((Gateway, at, at + 7), 0, at..at + 7))));
+    let mut crashing = Replica::of_gateway("b");
+    load(&mut crashing, page, NOW, 0);
+
+    let all = facts(&[&record("a", &failing_checks([]), None), &crashing]);
+    assert!(all.iter().all(|fact| fact.0 == Gateway), "{all:?}");
+}
+
+#[test]
+fn the_bookings_in_a_stop_say_nothing_for_its_missing_nodes_if_its_gateway_has_reached_another() {
+    let down = Entry { nodes: vec![0], ..earlier((Down, 98, 165), 0, false) };
+    let stop = Entry { nodes: vec![0], ..entry((Stopped, 100, 160), 0, 100..160) };
+    assert_eq!(facts(&[&record("a", &[down, stop], None)]), [(Down, 98, 165)]);
+}
