@@ -132,7 +132,7 @@ impl Ledger {
         self.streak = Streak::resumed(at, at);
     }
 
-    /// Continues the same for travellers who got a kind of read from none of so many `nodes`.
+    /// Continues a kind of read that was failing at all of so many `nodes` when an earlier run ended `at` this time.
     pub fn resume_shutout(&mut self, read: Read, nodes: usize, at: Timestamp) {
         self.shutout.resume(read, nodes, at);
     }

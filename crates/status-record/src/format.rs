@@ -86,7 +86,7 @@ pub struct Entry {
     /// Of a stop, failing bookings or a lost gateway: when bookings have succeeded and failed. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeline: Option<Timeline>,
-    /// The same for the reads of departures and seats. Earlier versions do not say.
+    /// Of a stop, failing bookings or a lost gateway: when travellers' reads were served and have failed. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reads: Option<ByRead<Timeline>>,
     /// Only in entries of some earlier versions: how long after the beginning the first booking has succeeded.

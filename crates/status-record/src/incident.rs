@@ -158,7 +158,7 @@ pub struct Incident {
     pub impact: Impact,
     /// Of a stop, failing bookings or a lost gateway: when the gateway that recorded it has seen bookings succeed and fail.
     pub timeline: Option<Timeline>,
-    /// The same for the reads of departures and seats.
+    /// Of a stop, failing bookings or a lost gateway: when its gateway has seen travellers' reads be served and fail.
     pub reads: Option<ByRead<Timeline>>,
     /// Only from some earlier versions: how long after its beginning the first booking has succeeded.
     pub booked_after_ms: Option<u64>,

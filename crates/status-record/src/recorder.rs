@@ -38,7 +38,7 @@ pub struct Moment<'a> {
     pub is_simulated: &'a dyn Fn(&Problem) -> bool,
     /// Only a gateway sees them.
     pub attempts: Option<Attempts>,
-    /// The same for the reads of departures and seats.
+    /// What has become of travellers' reads of departures and seats, which only a gateway sees.
     pub reads: Option<ByRead<Attempts>>,
     pub now: Timestamp,
     pub now_ms: u64,
