@@ -151,7 +151,7 @@ impl History {
         let mut served = Vec::new();
         for (node, watched) in &self.watched_nodes {
             let unsound: Spans = unsound.remove(node).into_iter().flatten().collect();
-            served.extend(watched.without(&unsound).iter());
+            served.extend(watched.without(&unsound));
         }
         failing.without(&served.into_iter().collect())
     }

@@ -294,6 +294,14 @@ impl Incident {
         (self.impact == Impact::Continued).then_some(first..self.span().end).into_iter().collect()
     }
 
+    /// Returns when its gateway knows a kind of read to have been served. An earlier version does not say, so it may have at any time.
+    pub(crate) fn served_times(&self, read: Read) -> Spans {
+        match &self.reads {
+            Some(timelines) => timelines[read].successes(self.began),
+            None => [self.span()].into_iter().collect(),
+        }
+    }
+
     /// Returns how many of its attempts have failed in a part of its time; `None` if that is not known.
     pub(crate) fn failed_in(&self, time: &Range<u64>) -> Option<u32> {
         let Some(timeline) = &self.timeline else {
@@ -329,7 +337,7 @@ impl Incident {
     /// Returns the kinds of read of which enough have failed in a stop for a problem, each with its timeline.
     pub(crate) fn much_failed_reads(&self) -> impl Iterator<Item = (Read, &Timeline)> {
         let all = self.reads.iter().flat_map(|timelines| Read::ALL.map(|read| (read, &timelines[read])));
-        all.filter(|(_, timeline)| timeline.has_many_failures())
+        all.filter(|(_, timeline)| timeline.has_turned_many_away())
     }
 
     /// Returns whether it is of this kind, and about all these machines.

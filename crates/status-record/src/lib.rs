@@ -18,6 +18,7 @@
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `merge` | what follows from the records of all gateways |
 //! | `history` | that, together with the incidents of the browser |
+//! | `successes` | when travellers were served during an entry, by all records |
 //! | `lockout` | when travellers were turned away at one gateway, and nobody booked at any |
 //! | `outdated` | what a gateway keeps open only because it cannot see the end |
 //! | `disproof` | what its checks have found although people were booking |
@@ -42,6 +43,7 @@ mod recurrence;
 mod replica;
 mod resumption;
 mod spans;
+mod successes;
 mod timeline;
 mod witness;
 

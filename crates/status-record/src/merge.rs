@@ -61,13 +61,12 @@ fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
     for witness in witnesses {
-        let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
         for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
             if account.is_time_uncertain || has_met_travellers(account, witnesses) {
                 seen.push(account.span());
             } else if account.kind != Kind::FailingBookings {
                 // No check shows failing bookings, so they have only the times of their lockouts.
-                groups.entry(Claim::of(account)).or_default().extend(outdated.gaps(account.span()).iter());
+                groups.entry(Claim::of(account)).or_default().extend(witness.counted(topic, account.span()));
             }
         }
     }
@@ -126,13 +125,8 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
 
 /// Returns when any gateway knows better than one that has recorded `topic`.
 fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
-    let mut all = Vec::new();
-    for witness in witnesses {
-        all.extend(witness.refutes(topic, claim).iter());
-    }
-
+    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim)).collect();
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
-    let all: Spans = all.into_iter().collect();
     all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
 

@@ -2,7 +2,6 @@
 //! entry is outdated as soon as another gateway sees that it is not so.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::witness::{Witness, widened};
@@ -30,15 +29,14 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
 
         for (witness, blind) in witnesses.iter_mut().zip(&blind) {
             let outdated = outdated_times(witness, &topic, blind, &denied);
-            witness.outdated.insert(topic.clone(), outdated);
+            witness.discount(topic.clone(), outdated);
         }
     }
 }
 
 /// Returns when a gateway would have recorded a topic, and has not.
-fn denials_of(witness: &Witness, topic: &Topic, blind: &Spans) -> Vec<Range<u64>> {
-    let denials = witness.attentive.without(blind).without(&witness.times_of(topic).collect());
-    denials.iter().collect()
+fn denials_of(witness: &Witness, topic: &Topic, blind: &Spans) -> Spans {
+    witness.attentive.without(blind).without(&witness.times_of(topic).collect())
 }
 
 /// Returns the times from the first denial of an entry until its gateway has its sight again.
@@ -64,6 +62,6 @@ fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
     let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
 
     let watching = witness.runs.iter().filter(|run| run.watches(nodes));
-    blind.extend(watching.map(|run| run.span.clone()).collect::<Spans>().gaps(0..OPEN).iter());
+    blind.extend(watching.map(|run| run.span.clone()).collect::<Spans>().gaps(0..OPEN));
     blind.into_iter().collect()
 }

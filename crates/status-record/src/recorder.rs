@@ -152,16 +152,9 @@ impl Recorder {
 
             match found.remove(&topic) {
                 Some(mut new) => {
-                    // The merge holds an entry against what was served of the kind that it names.
-                    if open.incident.failing_read() != new.incident.failing_read() {
-                        ended.push(open.end(moment.now_ms, None));
-                        new.incident.began = moment.now_ms;
-                        found.insert(topic, new);
-                        continue;
-                    }
-                    if open.is_replaced_by(&new.incident) {
-                        let end = new.incident.announced.and(Some(End::Unseen));
-                        ended.push(open.end(new.incident.began, end));
+                    if let Some(at) = open.replaced_at(&new.incident, moment.now_ms) {
+                        ended.push(open.end(at, new.incident.announced.and(Some(End::Unseen))));
+                        new.incident.began = at;
                         found.insert(topic, new);
                         continue;
                     }
@@ -331,13 +324,19 @@ impl Open {
         }
     }
 
-    /// Returns whether `new`, which has the same topic, is another maintenance, or is dated by another clock.
-    fn is_replaced_by(&self, new: &Incident) -> bool {
+    /// Returns when `new`, which has the same topic, takes its place: as another maintenance, by another clock, or with another
+    /// step at which travellers fail.
+    fn replaced_at(&self, new: &Incident, now_ms: u64) -> Option<u64> {
         let known = &self.incident;
+        // The merge holds an entry against what was served of the kind that it names.
+        if known.failing_read() != new.failing_read() {
+            return Some(now_ms);
+        }
+
         let is_next_maintenance = known.announced.zip(new.announced).is_some_and(|(known, new)| known != new);
         // What the other gateways first say about a clock holds for the time before too.
         let has_other_clock = known.clock != new.clock && known.clock != Some(Agreement::Unconfirmed);
-        is_next_maintenance || has_other_clock
+        (is_next_maintenance || has_other_clock).then_some(new.began)
     }
 
     fn continue_with(&mut self, found: Found, moment: &Moment<'_>) {

@@ -15,6 +15,15 @@ impl FromIterator<Range<u64>> for Spans {
     }
 }
 
+impl IntoIterator for Spans {
+    type Item = Range<u64>;
+    type IntoIter = std::vec::IntoIter<Range<u64>>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.0.into_iter()
+    }
+}
+
 impl Spans {
     fn union(mut spans: Vec<Range<u64>>) -> Self {
         spans.retain(|span| !span.is_empty());
@@ -58,7 +67,7 @@ impl Spans {
     }
 
     pub fn without(&self, other: &Self) -> Self {
-        self.iter().flat_map(|span| other.gaps(span).0).collect()
+        self.iter().flat_map(|span| other.gaps(span)).collect()
     }
 
     pub fn total_ms(&self) -> u64 {

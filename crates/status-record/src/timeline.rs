@@ -92,7 +92,7 @@ impl Timeline {
     }
 
     /// Returns whether enough have failed for a problem at any time.
-    pub(crate) fn has_many_failures(&self) -> bool {
+    pub(crate) fn has_turned_many_away(&self) -> bool {
         self.0.iter().any(Phase::has_turned_many_away)
     }
 

@@ -5,12 +5,12 @@ use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS, Replica, Spans};
+use crate::{Agreement, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS, Replica, Spans, disproof};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = monitor::GATEWAY_FINDS_WITHIN.as_millis() as u64;
 /// A stop that is inferred from the loss of nodes begins and ends within this time of it.
-const FOLLOWS_WITHIN_MS: u64 = 5_000;
+pub(crate) const FOLLOWS_WITHIN_MS: u64 = 5_000;
 /// The other gateways may not record a pause of this length.
 pub(crate) const QUICK_RESTART_MS: u64 = 6_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
@@ -23,7 +23,7 @@ pub(crate) struct Witness {
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
     pub runs: Vec<Run>,
     /// When its entries of a topic do not count. See [`crate::outdated`] and [`crate::disproof`].
-    pub outdated: BTreeMap<Topic, Spans>,
+    discounted: BTreeMap<Topic, Spans>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,
     /// When it last answered.
@@ -76,7 +76,7 @@ impl Witness {
 
         let mut all = replica.incidents(machines);
         align(&mut all, shift_ms);
-        refute_stops(&mut all);
+        disproof::refute_stops(&mut all);
         if replica.is_lost() {
             cut_to(&mut all, horizon.unwrap_or(0)..now);
         }
@@ -103,7 +103,7 @@ impl Witness {
             is_lost: replica.is_lost(),
             incidents,
             runs: runs.into_iter().map(run).collect(),
-            outdated: BTreeMap::new(),
+            discounted: BTreeMap::new(),
             complete_from: horizon.filter(|_| !replica.is_lost()),
             heard_at: now,
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
@@ -112,9 +112,21 @@ impl Witness {
         }
     }
 
+    /// Notes that its entries of a topic do not count at these times.
+    pub fn discount(&mut self, topic: Topic, times: impl IntoIterator<Item = Range<u64>>) {
+        let known = self.discounted.entry(topic).or_default();
+        *known = known.iter().chain(times).collect();
+    }
+
+    /// Returns the parts of a time in which its entries of a topic count.
+    pub fn counted(&self, topic: &Topic, time: Range<u64>) -> Spans {
+        self.discounted.get(topic).unwrap_or(&Spans::default()).gaps(time)
+    }
+
     /// Returns the links that count as cut because they keep failing.
     pub fn recurring_links(&self) -> impl Iterator<Item = &Incident> {
-        let is_outdated = |topic: &Topic| self.outdated.get(topic).is_some_and(|times| times.overlaps(OPEN - 1..OPEN));
+        let is_outdated =
+            |topic: &Topic| self.discounted.get(topic).is_some_and(|times| times.overlaps(OPEN - 1..OPEN));
         let of_links = self.incidents.iter().filter(move |(topic, _)| topic.0 == Kind::LinkCut && !is_outdated(topic));
         of_links.filter_map(|(_, cuts)| {
             let open = cuts.iter().find(|cut| cut.is_open())?;
@@ -166,7 +178,7 @@ impl Witness {
         }
         if *kind == Kind::Gateway && subject.contains(&self.origin) {
             // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
-            silent.extend(self.misses_other_gateway().gaps(0..OPEN).iter());
+            silent.extend(self.misses_other_gateway().gaps(0..OPEN));
         }
 
         let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
@@ -183,7 +195,7 @@ impl Witness {
     /// outdated entry.
     fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
         let topics = [Kind::Maintenance, Kind::Unreachable].map(|kind| (kind, nodes.to_vec()));
-        let outdated = topics.iter().filter_map(|topic| self.outdated.get(topic)).flat_map(Spans::iter);
+        let outdated = topics.iter().filter_map(|topic| self.discounted.get(topic)).flat_map(Spans::iter);
         let forbidden = self.incidents_of(&topics[1]).iter().filter(|one| one.is_probed);
         outdated.chain(forbidden.map(Incident::span)).collect()
     }
@@ -202,6 +214,11 @@ impl Witness {
 
     pub fn incidents_of(&self, topic: &Topic) -> &[Incident] {
         self.incidents.get(topic).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the outages of a gateway that it has recorded.
+    pub fn outages_of(&self, gateway: &Self) -> &[Incident] {
+        self.incidents_of(&(Kind::Gateway, vec![gateway.origin.clone()]))
     }
 
     /// Returns when it has had an incident of this topic.
@@ -232,24 +249,6 @@ pub(crate) fn widened(span: Range<u64>) -> Range<u64> {
 /// Returns a time without its ends, which are not exact.
 pub(crate) fn narrowed(span: Range<u64>) -> Range<u64> {
     span.start.saturating_add(TOLERANCE_MS)..span.end.saturating_sub(TOLERANCE_MS)
-}
-
-/// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One
-/// with bookings of its own need only fall into that time.
-fn refute_stops(incidents: &mut [Incident]) {
-    let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
-    let losses: Vec<_> = losses.map(Incident::span).collect();
-
-    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
-        let Range { start, end } = stop.span();
-        let has_caused_it = |loss: &Range<u64>| {
-            let around = widened(loss.clone());
-            let is_within = around.start <= start && end <= around.end;
-            let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
-            is_as_long || (is_within && stop.impact == Impact::Continued)
-        };
-        stop.is_refuted = losses.iter().any(has_caused_it);
-    }
 }
 
 /// Moves a record to the common clock, from which its gateway's clock differs by `shift_ms` now, and says of each run whether
