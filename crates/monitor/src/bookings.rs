@@ -229,14 +229,20 @@ impl Ledger {
         self.shutout.take_attempts()
     }
 
-    /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
+    /// Records that a node has served a booking, through any gateway.
     fn hear_of_served(&mut self, booking: u64, node: usize) {
-        for failed in self.forgive(booking) {
+        let failures = self.forgive(booking);
+        self.contrast(&failures, node);
+    }
+
+    /// Holds the `failures` of a booking against their nodes. It was sound, because another `node` has served it.
+    fn contrast(&mut self, failures: &[Unserved], node: usize) {
+        for failed in failures {
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.attempt.began);
             // An attempt that was lost to an outage may end long after that.
             if failed.is_fault_of_node && failed.node != node && failed.attempt.began > self.outage_at {
-                self.suspects.entry(failed.node).or_default().contrast(&failed, was_taken);
+                self.suspects.entry(failed.node).or_default().contrast(failed, was_taken);
             }
             if was_taken {
                 self.repetitions.note_answer(failed.at);
@@ -385,10 +391,11 @@ impl Ledger {
     fn serve(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.repetitions.note_answer(now);
         let Some(booking) = booking else { return };
-        if self.repetitions.note_served(booking, node) {
-            self.hear_of_served(booking, node);
-        } else {
-            self.forgive(booking);
+        let failures = self.forgive(booking);
+        // If it had failed the booking too, the time has made the difference, and not the node.
+        if !failures.iter().any(|failed| failed.node == node && failed.is_fault_of_node) {
+            self.repetitions.note_served(booking, node);
+            self.contrast(&failures, node);
         }
     }
 }

@@ -367,7 +367,7 @@ impl Monitor {
             self.tracks.experience.telling_success().is_some_and(|at| self.lookout.now.since(at) <= FAILING_FOR);
         let takes_bookings = |node: usize| {
             let tracks = &self.tracks.nodes[node];
-            // That a node is not blamed proves nothing while it is excused.
+            // That a node is not blamed proves nothing while it is excused, which a ledger decides by the last status.
             let may_fail_too =
                 !self.tracks.experience.failing_nodes.is_empty() && has_other_problem(node, &self.status);
             let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() && !may_fail_too };

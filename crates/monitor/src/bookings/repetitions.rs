@@ -60,16 +60,9 @@ impl Repetitions {
         self.answered.iter().copied().rfind(|at| *at <= time)
     }
 
-    /// Records that a node has served a booking here, and returns whether that is a contrast to the others. If it had failed the
-    /// booking too, the time has made the difference, and not the node.
-    pub fn note_served(&mut self, booking: u64, node: usize) -> bool {
-        let is_own_failure =
-            |failed: &Unserved| failed.booking == booking && failed.node == node && failed.is_fault_of_node;
-        let is_contrast = !self.unserved.iter().any(is_own_failure);
-        if is_contrast {
-            remember(&mut self.served, (booking, node), MOST_BOOKINGS);
-        }
-        is_contrast
+    /// Records that a node has served a booking here.
+    pub fn note_served(&mut self, booking: u64, node: usize) {
+        remember(&mut self.served, (booking, node), MOST_BOOKINGS);
     }
 
     /// Returns the node that has served a recent booking here.
