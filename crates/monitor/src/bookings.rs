@@ -335,8 +335,7 @@ impl Ledger {
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
 
-        let sound = (0..status.nodes.len()).filter(|node| !has_other_problem(*node, status));
-        self.shutout.follow((!is_stop(status)).then(|| sound.collect()), now);
+        self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
@@ -428,6 +427,12 @@ fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
 
 fn is_stop(status: &Status) -> bool {
     status.is_stopped() || !status.nodes.iter().any(NodeStatus::answers)
+}
+
+/// Returns the nodes that travellers depend on: those without another problem or, if there are none, all that answer.
+fn nodes_to_try(status: &Status) -> BTreeSet<usize> {
+    let sound: BTreeSet<usize> = (0..status.nodes.len()).filter(|node| !has_other_problem(*node, status)).collect();
+    if sound.is_empty() { status.nodes_where(NodeStatus::answers).into_iter().collect() } else { sound }
 }
 
 /// Returns whether a failed attempt may be held against its node.

@@ -20,8 +20,8 @@ pub struct ReadAccount {
 #[derive(Debug, Default)]
 pub struct Shutout {
     kinds: ByRead<OfKind>,
-    /// The nodes whose failures nothing would excuse; `None` during a stop.
-    sound: Option<BTreeSet<usize>>,
+    /// The nodes that travellers depend on; `None` during a stop.
+    to_try: Option<BTreeSet<usize>>,
 }
 
 #[derive(Debug, Default)]
@@ -29,10 +29,10 @@ struct OfKind {
     /// When one was last served, through any gateway.
     served_at: Option<Timestamp>,
     served_here_at: Option<Timestamp>,
-    /// The sound nodes that have failed one here since, each with the last time.
+    /// Those to try that have failed one here since, each with the last time.
     failing: BTreeMap<usize, Timestamp>,
     failing_elsewhere: BTreeSet<usize>,
-    /// Those that have failed since no sound node was left to try.
+    /// Those that have failed since no node was left to try.
     streak: Streak,
     /// Those that have failed in a row during the present stop. Only the record needs them.
     in_stop: Streak,
@@ -47,22 +47,22 @@ impl Shutout {
         self.kinds[read].streak = Streak::resumed(at.saturating_sub(READS_FAIL_FOR), at);
     }
 
-    /// Takes which nodes are `sound` now; `None` during a stop.
-    pub fn follow(&mut self, sound: Option<BTreeSet<usize>>, now: Timestamp) {
+    /// Takes which nodes there are `to_try` now; `None` during a stop.
+    pub fn follow(&mut self, to_try: Option<BTreeSet<usize>>, now: Timestamp) {
         for read in Read::ALL {
             let kind = &mut self.kinds[read];
             kind.failing.retain(|_, at| now.since(*at) < STABLE_AFTER);
-            if !kind.turns_all_away(sound.as_ref()) {
+            if !kind.turns_all_away(to_try.as_ref()) {
                 kind.streak = Streak::default();
             }
-            if sound.is_some() {
+            if to_try.is_some() {
                 kind.in_stop = Streak::default();
             }
 
             kind.streak.review(0, now);
             kind.in_stop.review(0, now);
         }
-        self.sound = sound;
+        self.to_try = to_try;
     }
 
     /// Takes a read that has failed. The error of a node that is not `telling` may only say that it lacks the route.
@@ -76,12 +76,12 @@ impl Shutout {
         kind.failed = kind.failed.saturating_add(1);
         let outcome = if read.outcome == ReadOutcome::Unanswered { Outcome::Unanswered } else { Outcome::Failed };
         let attempt = Attempt { booking: None, order: read.order, began: read.began, outcome };
-        let Some(sound) = &self.sound else { return kind.in_stop.fail(attempt, now) };
+        let Some(to_try) = &self.to_try else { return kind.in_stop.fail(attempt, now) };
 
-        if sound.contains(&node) {
+        if to_try.contains(&node) {
             kind.failing.insert(node, now);
         }
-        if kind.turns_all_away(Some(sound)) && (is_telling || outcome == Outcome::Unanswered) {
+        if kind.turns_all_away(Some(to_try)) && (is_telling || outcome == Outcome::Unanswered) {
             kind.streak.fail(attempt, now);
         }
     }
@@ -152,9 +152,9 @@ impl OfKind {
     }
 
     /// Returns whether no node is left to try. Once that is a problem, a further node has to serve before it counts.
-    fn turns_all_away(&self, sound: Option<&BTreeSet<usize>>) -> bool {
+    fn turns_all_away(&self, to_try: Option<&BTreeSet<usize>>) -> bool {
         let has_failed = |node| self.failing.contains_key(node) || self.failing_elsewhere.contains(node);
-        !self.failing.is_empty() && (self.is_problem() || sound.is_some_and(|sound| sound.iter().all(has_failed)))
+        !self.failing.is_empty() && (self.is_problem() || to_try.is_some_and(|to_try| to_try.iter().all(has_failed)))
     }
 
     fn end_streaks(&mut self, at: Timestamp) {

@@ -240,3 +240,19 @@ fn an_outage_of_the_seats_keeps_its_beginning_when_the_departures_fail_too() {
         history.open_failures().map(|one| ((one.began - began_ms) / 1_000, one.failing_read())).collect();
     assert_eq!(open, [(0, Some(Read::Departures))]);
 }
+
+/// Regression test: no node was without another problem, so none counted.
+#[test]
+fn seats_that_fail_at_nodes_which_all_fail_their_checks_too_are_an_outage() {
+    let mut page = night_with(&[Some(Requests(Class::Checks, Effect::Fail, 100)); 3]);
+    page.pass(40);
+    page.cluster.defects.extend(page.cluster.nodes().map(|node| (node, FAILING)));
+    let began_ms = calendar_ms(page.now);
+    for second in 0..100 {
+        visit(&mut page, second, false);
+    }
+
+    let history = page.load_history();
+    let open = history.open_failures().map(|one| (one.began.saturating_sub(began_ms) / 1_000, one.failing_read()));
+    assert_eq!(Vec::from_iter(open), [(0, Some(Read::Seats))]);
+}
