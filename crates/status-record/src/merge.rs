@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::Topic;
-use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
+use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
@@ -71,17 +71,25 @@ fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
         }
     }
 
+    let now = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
     for (claim, spans) in groups {
-        let refuted = refutations(topic, claim, witnesses);
-        let rest = spans.into_iter().collect::<Spans>().without(&refuted);
-        seen.extend(rest.iter().filter(|time| !is_quick_restart(time, witnesses)));
+        let claimed: Spans = spans.into_iter().collect();
+        let rest = claimed.without(&refutations(topic, claim, witnesses));
+        let refuted = claimed.without(&rest);
+
+        let stays_refuted = |time: &Range<u64>| {
+            follows_sure_refutation(time, &refuted) && witnesses.iter().any(|one| one.is_restarting(topic, time, now))
+        };
+        // A refutation may reach some seconds into the future.
+        seen.extend(rest.iter().filter(|time| time.start <= now && !stays_refuted(time)));
     }
     seen.into_iter().collect()
 }
 
-/// Returns whether a time is just that of a gateway's restart. What that has refuted before and after it was not so during it either.
-fn is_quick_restart(time: &Range<u64>, witnesses: &[Witness]) -> bool {
-    time.end - time.start <= QUICK_RESTART_MS && witnesses.iter().flat_map(Witness::pauses).any(|pause| pause == *time)
+/// Returns whether an entry was `refuted` before a time for longer than it takes to find a problem, or is refuted again after it.
+fn follows_sure_refutation(time: &Range<u64>, refuted: &Spans) -> bool {
+    refuted.covers(time.start.saturating_sub(FINDS_ALL_WITHIN_MS)..time.start)
+        || refuted.overlaps(time.end..time.end.saturating_add(1))
 }
 
 /// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that

@@ -34,6 +34,8 @@ pub(crate) struct Witness {
     pub attentive: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
     attentive_now: Spans,
+    /// Its runs that were too short for that, or still are.
+    short_runs: Spans,
 }
 
 /// A time in which a gateway watched the same nodes.
@@ -89,6 +91,7 @@ impl Witness {
         let disputed = times(&|run| run.clock == Some(Agreement::Disputed));
         let attentive = times(&|run| has_looked(run) && run.clock == Some(Agreement::Agreed)).without(&disputed);
         let attentive_now = times(&|run| has_looked(run) && run.is_open());
+        let short_runs = times(&|run| !has_looked(run));
 
         let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
         for mut incident in others.into_iter().filter(|one| one.kind.is_listed()) {
@@ -109,6 +112,7 @@ impl Witness {
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
             attentive,
             attentive_now,
+            short_runs,
         }
     }
 
@@ -189,6 +193,21 @@ impl Witness {
     pub fn pauses(&self) -> impl Iterator<Item = Range<u64>> {
         let pauses = self.runs.windows(2).map(|pair| pair[0].span.end..pair[1].span.start);
         pauses.filter(|pause| !pause.is_empty())
+    }
+
+    /// Returns whether it was attentive until a time, and has then only been restarting, without finding the topic. One that is
+    /// lost `now` may be about to return.
+    pub fn is_restarting(&self, topic: &Topic, time: &Range<u64>, now: u64) -> bool {
+        let was_attentive = self.attentive.covers(time.start.saturating_sub(1)..time.start);
+        if !was_attentive || self.times_of(topic).any(|found| found.start < time.end && time.start < found.end) {
+            return false;
+        }
+
+        let may_return = self.is_lost && now.saturating_sub(self.heard_at) <= QUICK_RESTART_MS;
+        let quick = self.pauses().filter(|pause| pause.end - pause.start <= QUICK_RESTART_MS);
+        let restarts: Spans =
+            quick.chain(self.short_runs.iter()).chain(may_return.then_some(self.heard_at..OPEN)).collect();
+        restarts.covers(time.clone())
     }
 
     /// Returns when it would not have recorded the death of a node, because it was not let through to it, or went by an

@@ -386,3 +386,39 @@ fn the_bookings_in_a_stop_say_nothing_for_its_missing_nodes_if_its_gateway_has_r
     let stop = Entry { nodes: vec![0], ..entry((Stopped, 100, 160), 0, 100..160) };
     assert_eq!(facts(&[&record("a", &[down, stop], None)]), [(Down, 98, 165)]);
 }
+
+/// Regression test: the restart of the gateway that reached the nodes had all of them listed as down for 12 s, with an alert.
+#[test]
+fn what_a_gateway_has_refuted_stays_refuted_until_it_has_had_the_time_to_look_again() {
+    let blind = gateway(&[(Watched, 1, NOW), (Down, 100, NOW), (Stopped, 100, NOW)]);
+    let restarts = [(Watched, 1, 980), (Watched, 981, 988), (Watched, 990, NOW)];
+    assert_eq!(facts(&[&blind, &gateway(&restarts)]), []);
+
+    let has_found_death = gateway(&[&restarts[..], &[(Down, 990, NOW)]].concat());
+    assert_eq!(facts(&[&blind, &has_found_death]), [(Down, 980, NOW)]);
+}
+
+#[test]
+fn what_a_lost_gateway_has_refuted_stays_refuted_for_the_time_of_a_restart() {
+    let blind = gateway(&[(Watched, 1, NOW), (Down, 100, NOW)]);
+    for (heard, expected) in [(994, vec![]), (993, vec![(Down, 993, NOW)])] {
+        let mut lost = Replica::default();
+        load(&mut lost, page(&[(Watched, 1, NOW)], 0), heard, 0);
+        lost.lose();
+        assert_eq!(facts(&[&blind, &lost]), expected);
+    }
+}
+
+#[test]
+fn a_gateway_that_keeps_crashing_does_not_hide_an_outage_that_it_has_merely_had_no_time_to_find() {
+    let crashing = gateway(&[(Watched, 1, 985), (Watched, 988, 992), (Watched, 995, NOW)]);
+    assert_eq!(facts(&[&gateway(&[(Watched, 1, NOW), (Down, 981, NOW)]), &crashing]), [(Down, 985, NOW)]);
+}
+
+/// Regression test: the first of two parted gateways had found the other again, and was listed as out of order from 3 s in the future.
+#[test]
+fn nothing_is_listed_that_would_begin_only_when_its_refutation_has_ended() {
+    let ended = about("b", earlier((Gateway, 900, 998), 0, false));
+    let open = about("a", earlier((Gateway, 900, NOW), 0, false));
+    assert_eq!(facts(&[&record("a", &[ended], None), &record("b", &[open], None)]), []);
+}
