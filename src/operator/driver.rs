@@ -291,7 +291,8 @@ impl Driver {
             Task::Gateways => {
                 let answer = gateways::ask_about_others(&self.operator.gateways.get()).await;
                 still_current()?;
-                publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer));
+                let blind = self.state.read_value().records.without_nodes();
+                publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer, &blind));
             }
             Task::Absences => {
                 let answer = api.absences().await;

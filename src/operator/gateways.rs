@@ -112,6 +112,12 @@ impl Records {
         self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
     }
 
+    /// Returns the origins of those which show that their gateway reaches no node.
+    pub fn without_nodes(&self) -> Vec<String> {
+        let blind = self.0.iter().filter(|record| record.replica.as_ref().is_some_and(Replica::reaches_no_node));
+        blind.map(|record| record.origin.clone()).collect()
+    }
+
     /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
     pub fn ask_all_again(&mut self) {
         for record in Self::of_site().0 {
@@ -219,15 +225,17 @@ pub(super) async fn ask_about_others(known: &GatewayTrouble) -> Value {
     answer.and_then(|body| serde_json::from_slice(&body).ok()).unwrap_or_default()
 }
 
-/// Returns what is known after such an `answer`. Silence, or the answer of another kind of server, says nothing new.
-pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value) -> GatewayTrouble {
+/// Returns what is known after such an `answer`. Silence, or the answer of another kind of server, says nothing new. A gateway
+/// that the reporting one has lost reaches no node if it is among those that are `blind_on_record`.
+pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, blind_on_record: &[String]) -> GatewayTrouble {
     let Some(gateways) = answer["gateways"].as_array() else { return GatewayTrouble { is_asked: true, ..known } };
 
     let mut trouble =
         GatewayTrouble { is_asked: true, without_nodes: Vec::new(), with_other_nodes: Vec::new(), ..known };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
-        if gateway["state"] == "no_node" {
+        let is_blind_on_record = blind_on_record.iter().any(|blind| blind == origin);
+        if gateway["state"] == "no_node" || (gateway["state"] == "lost" && is_blind_on_record) {
             trouble.without_nodes.push(origin.to_owned());
         }
 
@@ -293,9 +301,21 @@ mod tests {
     #[test]
     fn the_trouble_of_a_gateway_ends_with_a_report_and_not_with_a_request_that_fails() {
         let report = |state: &str| json!({ "gateways": [{ "origin": "https://b", "state": state }] });
-        let known = trouble_after(GatewayTrouble::default(), &report("no_node"));
-        assert_eq!(trouble_after(known.clone(), &Value::Null).without_nodes, ["https://b"]);
-        assert_eq!(trouble_after(known, &report("up")).without_nodes, [""; 0]);
+        let known = trouble_after(GatewayTrouble::default(), &report("no_node"), &[]);
+        assert_eq!(trouble_after(known.clone(), &Value::Null, &[]).without_nodes, ["https://b"]);
+        assert_eq!(trouble_after(known, &report("up"), &[]).without_nodes, [""; 0]);
+    }
+
+    /// Regression test: "Everything is working" came and went with the link between two gateways, of which one reached no node.
+    #[test]
+    fn a_gateway_that_the_reporting_one_has_lost_is_judged_by_its_own_record() {
+        let answer = json!({ "gateways": [
+            { "origin": "a", "state": "lost" },
+            { "origin": "b", "state": "lost" },
+            { "origin": "c", "state": "up" },
+        ] });
+        let trouble = trouble_after(GatewayTrouble::default(), &answer, &["b".into(), "c".into()]);
+        assert_eq!(trouble.without_nodes, ["b"]);
     }
 
     #[test]
@@ -316,9 +336,9 @@ mod tests {
         ] });
         let known =
             GatewayTrouble { lost: vec!["d".into()], with_other_nodes: vec!["a".into()], ..GatewayTrouble::default() };
-        let trouble = trouble_after(known, &answer);
+        let trouble = trouble_after(known, &answer, &[]);
         assert_eq!([trouble.with_other_nodes, trouble.lost], [vec!["b", "c"], vec!["d"]]);
-        assert!(trouble.is_asked && trouble_after(GatewayTrouble::default(), &Value::Null).is_asked);
+        assert!(trouble.is_asked && trouble_after(GatewayTrouble::default(), &Value::Null, &[]).is_asked);
     }
 
     #[test]

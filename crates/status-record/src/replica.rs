@@ -105,6 +105,13 @@ impl Replica {
         self.is_lost
     }
 
+    /// Returns whether the gateway answers, and has on record that none of its nodes does.
+    pub fn reaches_no_node(&self) -> bool {
+        let of_kinds = |kinds: &'static [Kind]| self.page.open.iter().filter(move |entry| kinds.contains(&entry.kind));
+        let is_missed = |node| of_kinds(&[Kind::Down, Kind::Unreachable]).any(|entry| entry.nodes.contains(node));
+        !self.is_lost && of_kinds(&[Kind::Watched]).any(|run| run.nodes.iter().all(is_missed))
+    }
+
     pub const fn page(&self) -> &Page {
         &self.page
     }

@@ -462,3 +462,16 @@ fn a_beginning_was_not_seen_if_it_follows_that_of_the_watch_by_a_moment() {
         assert_eq!(history(&[&of_page(record)]).incidents[0].is_beginning_unseen, is_unseen);
     }
 }
+
+#[test]
+fn a_record_shows_that_its_gateway_reaches_no_node_while_it_answers_and_misses_all_that_it_watches() {
+    let watching = |nodes: Vec<usize>| {
+        let mut page = page(&[(Watched, 1, NOW), (Down, 100, NOW)], 0);
+        page.open[0].nodes = nodes;
+        of_page(page)
+    };
+    let mut lost = watching(vec![1]);
+    lost.lose();
+
+    assert_eq!([watching(vec![1]), watching(vec![0, 1]), lost].map(|one| one.reaches_no_node()), [true, false, false]);
+}
