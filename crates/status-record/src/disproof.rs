@@ -10,54 +10,79 @@ use crate::successes::Successes;
 use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, widened};
 use crate::{Impact, Incident, Kind, Spans};
 
+const STOPS: Topic = (Kind::Stopped, Vec::new());
+/// Bookings may succeed for this long before the checks show that an outage is over.
+const END_SHOWS_WITHIN_MS: u64 = STOP_CLEARS_WITHIN_MS + TOLERANCE_MS;
+
 /// Notes in each witness when bookings have disproved its entries.
 pub(crate) fn mark(witnesses: &mut [Witness]) {
     for place in 0..witnesses.len() {
-        for (topic, times) in disproved(&witnesses[place], witnesses) {
+        let own = &witnesses[place];
+        let of_stops: Spans = own.incidents_of(&STOPS).iter().flat_map(|stop| of_stop(stop, own, witnesses)).collect();
+
+        for (topic, times) in of_nodes(own, &of_stops) {
             witnesses[place].discount(topic, times);
         }
+        witnesses[place].discount(STOPS, of_stops);
     }
-}
-
-fn disproved(own: &Witness, all: &[Witness]) -> BTreeMap<Topic, Vec<Range<u64>>> {
-    let mut found: BTreeMap<Topic, Vec<Range<u64>>> = BTreeMap::new();
-    for stop in own.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(|stop| stop.timeline.is_some()) {
-        let times = times_of_bookings(stop, own, all);
-        if times == Spans::default() {
-            continue;
-        }
-
-        let misses_all = |run: &Run| run.nodes.iter().all(|node| stop.subject.contains(node));
-        if own.runs.iter().filter(|run| run.span.contains(&stop.began)).any(misses_all) {
-            for node in &stop.subject {
-                let of_node = found.entry((Kind::Down, vec![node.clone()])).or_default();
-                of_node.extend(times.iter().map(|time| with_edges(&time, stop)));
-            }
-        }
-        found.entry(stop.topic()).or_default().extend(times);
-    }
-    found
 }
 
 /// Returns the parts of a stop in which bookings have not paused for long; none if they have succeeded only around its ends.
-fn times_of_bookings(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
+fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
+    let Some(timeline) = &stop.timeline else { return Spans::default() };
     let booked = Successes::during(stop, own, all).proven_bookings();
 
     let until = stop.span().end.min(own.heard_at);
-    let inner = stop.began.saturating_add(TOLERANCE_MS)..until.saturating_sub(STOP_CLEARS_WITHIN_MS + TOLERANCE_MS);
+    let inner = stop.began.saturating_add(TOLERANCE_MS)..until.saturating_sub(END_SHOWS_WITHIN_MS);
     if inner.is_empty() || !booked.overlaps(inner) {
         return Spans::default();
     }
 
-    let is_long = |pause: &Range<u64>| pause.end.min(until).saturating_sub(pause.start) >= FINDS_ALL_WITHIN_MS;
-    booked.gaps(stop.span()).iter().filter(is_long).collect::<Spans>().gaps(stop.span())
+    let is_outage = |pause: &Range<u64>| {
+        let length = pause.end.min(until).saturating_sub(pause.start);
+        length >= FINDS_ALL_WITHIN_MS || (length > TOLERANCE_MS && timeline.have_many_failed(stop.began, pause))
+    };
+    booked.gaps(stop.span()).iter().filter(is_outage).collect::<Spans>().gaps(stop.span())
 }
 
-/// A gateway may lose the nodes some seconds before it finds its stop, and get them back after that has ended.
-fn with_edges(time: &Range<u64>, stop: &Incident) -> Range<u64> {
-    let edge = |is_of_stop: bool| if is_of_stop { FINDS_ALL_WITHIN_MS } else { 0 };
-    time.start.saturating_sub(edge(time.start == stop.began))
-        ..time.end.saturating_add(edge(time.end == stop.span().end))
+/// Returns when the nodes that a gateway has lost together were not all down: in the `disproved` parts of its stops, and while it
+/// has had no stop, because bookings have succeeded without a pause. A node that it had lost before may be dead nevertheless.
+fn of_nodes(own: &Witness, disproved: &Spans) -> BTreeMap<Topic, Spans> {
+    let blind = blind_times(own);
+    let stopped = own.times_of(&STOPS).collect::<Spans>().without(disproved);
+    let is_long = |time: &Range<u64>| time.end.min(own.heard_at).saturating_sub(time.start) >= END_SHOWS_WITHIN_MS;
+
+    let of_loss = |loss: &Incident| -> Vec<Range<u64>> {
+        let Some(blindness) = blind.within(loss.span()).next() else { return Vec::new() };
+        let has_booked = loss.impact == Impact::Continued || disproved.overlaps(blindness.clone());
+        if !has_booked || !loss.begins_about_with(&blindness) {
+            return Vec::new();
+        }
+        stopped.gaps(blindness.clone()).iter().filter(is_long).map(|time| with_edges(&time, &blindness, loss)).collect()
+    };
+    let losses = own.incidents.iter().filter(|(topic, _)| topic.0 == Kind::Down);
+    losses.map(|(topic, losses)| (topic.clone(), losses.iter().flat_map(of_loss).collect())).collect()
+}
+
+/// Returns when all nodes were down for a gateway.
+fn blind_times(own: &Witness) -> Spans {
+    let losses = own.incidents.keys().filter(|topic| topic.0 == Kind::Down);
+    let lost: BTreeMap<&String, Spans> =
+        losses.filter_map(|topic| Some((topic.1.first()?, own.times_of(topic).collect()))).collect();
+
+    let never = Spans::default();
+    let in_run = |run: &Run| {
+        let reached = run.nodes.iter().flat_map(|node| lost.get(node).unwrap_or(&never).gaps(run.span.clone()));
+        reached.collect::<Spans>().gaps(run.span.clone())
+    };
+    own.runs.iter().filter(|run| !run.nodes.is_empty()).flat_map(in_run).collect()
+}
+
+/// Extends a `time` at either end of a `blindness` within the `loss` of one node. Nodes are lost and found again one by one.
+fn with_edges(time: &Range<u64>, blindness: &Range<u64>, loss: &Incident) -> Range<u64> {
+    let start = if time.start == blindness.start { loss.began } else { time.start };
+    let edge = if time.end == blindness.end { FINDS_ALL_WITHIN_MS } else { 0 };
+    start..time.end.saturating_add(edge).min(loss.span().end)
 }
 
 /// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::Topic;
-use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
+use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
 use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
@@ -71,25 +71,32 @@ fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
         }
     }
 
-    let now = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
-    for (claim, spans) in groups {
-        let claimed: Spans = spans.into_iter().collect();
-        let rest = claimed.without(&refutations(topic, claim, witnesses));
-        let refuted = claimed.without(&rest);
+    let rest_of = |(claim, spans)| Spans::from_iter(spans).without(&refutations(topic, claim, witnesses));
+    let rest: Vec<Range<u64>> = groups.into_iter().flat_map(rest_of).collect();
 
-        let stays_refuted = |time: &Range<u64>| {
-            follows_sure_refutation(time, &refuted) && witnesses.iter().any(|one| one.is_restarting(topic, time, now))
-        };
-        // A refutation may reach some seconds into the future.
-        seen.extend(rest.iter().filter(|time| time.start <= now && !stays_refuted(time)));
-    }
-    seen.into_iter().collect()
+    let recorded: Spans = witnesses.iter().flat_map(|witness| witness.times_of(topic)).collect();
+    let refuted = recorded.without(&seen.iter().chain(&rest).cloned().collect());
+    rest.into_iter().filter(|time| !stays_refuted(topic, time, &refuted, witnesses)).chain(seen).collect()
 }
 
-/// Returns whether an entry was `refuted` before a time for longer than it takes to find a problem, or is refuted again after it.
-fn follows_sure_refutation(time: &Range<u64>, refuted: &Spans) -> bool {
-    refuted.covers(time.start.saturating_sub(FINDS_ALL_WITHIN_MS)..time.start)
-        || refuted.overlaps(time.end..time.end.saturating_add(1))
+/// Returns whether a time, which follows one in which the entries of a topic were `refuted`, is no evidence for them either.
+fn stays_refuted(topic: &Topic, time: &Range<u64>, refuted: &Spans, witnesses: &[Witness]) -> bool {
+    let before = |ms: u64| refuted.within(time.start.saturating_sub(ms)..time.start).collect::<Spans>().total_ms();
+    if before(1) == 0 {
+        return false;
+    }
+
+    // A refutation may reach some seconds into the future.
+    let now = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
+    if time.start > now {
+        return true;
+    }
+
+    // A shorter refutation may only mean that its gateway had yet to find the problem. The other one may have restarted too.
+    let was_sure = before(FINDS_ALL_WITHIN_MS + QUICK_RESTART_MS) >= FINDS_ALL_WITHIN_MS;
+    let is_brief_gap =
+        time.end - time.start <= QUICK_RESTART_MS && refuted.overlaps(time.end..time.end.saturating_add(1));
+    (was_sure || is_brief_gap) && witnesses.iter().any(|witness| witness.is_restarting(topic, time, now))
 }
 
 /// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that

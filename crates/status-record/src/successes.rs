@@ -23,9 +23,22 @@ impl<'a> Successes<'a> {
         Self { entry, own, all }
     }
 
-    /// Returns when a timeline shows bookings.
+    /// Returns when a timeline shows bookings. That of a long outage is coarse, so it proves nothing while its gateway has a stop.
     pub fn proven_bookings(&self) -> Spans {
-        self.entries().filter(|entry| entry.timeline.is_some()).flat_map(Incident::booked_times).collect()
+        let Self { entry, own, all } = *self;
+        let booked_in = |entries: &[Incident]| -> Spans {
+            let telling = entries.iter().filter(|other| entry.overlaps(other) && other.timeline.is_some());
+            telling.flat_map(Incident::booked_times).collect()
+        };
+
+        let mut booked: Vec<Range<u64>> = booked_in(std::slice::from_ref(entry)).iter().collect();
+        for other in all.iter().filter(|other| other.origin != own.origin) {
+            let stops = other.incidents_of(&(Kind::Stopped, Vec::new()));
+            let stopped: Spans = stops.iter().filter(|stop| entry.overlaps(stop)).map(Incident::span).collect();
+            booked.extend(booked_in(other.outages_of(own)).without(&stopped));
+            booked.extend(booked_in(stops));
+        }
+        booked.into_iter().collect()
     }
 
     /// Returns when bookings may have succeeded.
@@ -59,12 +72,9 @@ impl<'a> Successes<'a> {
 
     /// Returns when travellers may have got past a kind of read, because it was served or they have booked.
     pub fn possible_passes(&self, read: Read) -> Spans {
-        self.entries().flat_map(|entry| entry.served_times(read)).chain(self.possible_bookings()).collect()
-    }
-
-    /// Returns the entry, and the outages of its gateway that the others have recorded in its time.
-    fn entries(&self) -> impl Iterator<Item = &'a Incident> {
-        outages_seen_by_others(self.own, self.all).filter(|outage| self.entry.overlaps(outage)).chain([self.entry])
+        let outages = outages_seen_by_others(self.own, self.all).filter(|outage| self.entry.overlaps(outage));
+        let served = outages.chain([self.entry]).flat_map(|entry| entry.served_times(read));
+        served.chain(self.possible_bookings()).collect()
     }
 }
 

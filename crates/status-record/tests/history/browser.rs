@@ -29,7 +29,7 @@ fn bookings_have_continued_only_if_one_succeeded_and_there_was_neither_a_stop_no
     let mut page = page(&[&seen[..], &[(Down, 420, 440), (Watched, 420, NOW)]].concat(), 0);
     page.ended.iter_mut().for_each(|entry| entry.booked = true);
 
-    let all = history(&[&of_page(page)]).with_browser(&[own((Down, 10, 20), "")]).incidents;
+    let all = history(&[&of_page(of_three_nodes(page))]).with_browser(&[own((Down, 10, 20), "")]).incidents;
     let impacts: Vec<_> = all.iter().filter(|one| one.kind == Down).map(|one| one.impact).collect();
     assert_eq!(impacts, [Impact::PartlyWatched, Impact::Unsaid, Impact::Continued, Impact::NoStopSeen]);
 }
@@ -128,7 +128,7 @@ fn the_beginning_of_what_a_gateway_finds_at_its_start_is_unseen_unless_the_brows
 fn a_gateway_does_not_vouch_for_bookings_before_its_record_began() {
     let mut record = page(&[(Watched, 100, NOW), (Down, 100, 150)], 0);
     record.ended[0].booked = true;
-    let shared = history(&[&of_page(record)]);
+    let shared = history(&[&of_page(of_three_nodes(record))]);
 
     for (began, impact) in [(100, Impact::Continued), (50, Impact::PartlyWatched)] {
         assert_eq!(shared.with_browser(&[own((Down, began, 150), "")]).incidents[0].impact, impact);

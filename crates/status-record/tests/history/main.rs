@@ -27,6 +27,14 @@ fn page(facts: &[Fact], ahead: u64) -> Page {
     Page { open, ended, ..Page::default() }
 }
 
+/// Has the gateway of a page watch all nodes, and not only the one that its facts are about.
+fn of_three_nodes(mut page: Page) -> Page {
+    for run in page.open.iter_mut().chain(&mut page.ended).filter(|entry| entry.kind == Watched) {
+        run.nodes = vec![0, 1, 2];
+    }
+    page
+}
+
 fn load(replica: &mut Replica, page: Page, at: u64, ahead: u64) {
     replica.take_latest(page, (at + ahead) * 1_000, at * 1_000 - 20..=at * 1_000 + 20);
 }
@@ -474,4 +482,10 @@ fn a_record_shows_that_its_gateway_reaches_no_node_while_it_answers_and_misses_a
     lost.lose();
 
     assert_eq!([watching(vec![1]), watching(vec![0, 1]), lost].map(|one| one.reaches_no_node()), [true, false, false]);
+}
+
+#[test]
+fn a_gateway_misses_a_node_in_maintenance_only_if_its_stop_names_that_node() {
+    let facts = [(Watched, 1, NOW), (Maintenance, 50, NOW), (Stopped, 100, NOW)];
+    assert_eq!([2, 3].map(|count| gateway(&facts[..count]).reaches_no_node()), [false, true]);
 }

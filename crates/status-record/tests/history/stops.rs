@@ -7,7 +7,8 @@ use super::*;
 
 /// Returns the record of the gateway `origin`, which has watched all the time.
 fn record(origin: &str, entries: &[Entry], last_booking: Option<u64>) -> Replica {
-    let mut page = Page { last_booking: last_booking.map(|at| at * 1_000), ..page(&[(Watched, 1, NOW)], 0) };
+    let mut page =
+        Page { last_booking: last_booking.map(|at| at * 1_000), ..of_three_nodes(page(&[(Watched, 1, NOW)], 0)) };
     page.open.extend(entries.iter().filter(|entry| entry.ended.is_none()).cloned());
     page.ended.extend(entries.iter().filter(|entry| entry.ended.is_some()).cloned());
 
@@ -411,8 +412,14 @@ fn what_a_lost_gateway_has_refuted_stays_refuted_for_the_time_of_a_restart() {
 
 #[test]
 fn a_gateway_that_keeps_crashing_does_not_hide_an_outage_that_it_has_merely_had_no_time_to_find() {
-    let crashing = gateway(&[(Watched, 1, 985), (Watched, 988, 992), (Watched, 995, NOW)]);
-    assert_eq!(facts(&[&gateway(&[(Watched, 1, NOW), (Down, 981, NOW)]), &crashing]), [(Down, 985, NOW)]);
+    let crashing = gateway(&[(Watched, 1, 885), (Watched, 888, 892), (Watched, 895, NOW)]);
+    assert_eq!(facts(&[&gateway(&[(Watched, 1, NOW), (Down, 881, 897)]), &crashing]), [(Down, 885, 895)]);
+}
+
+#[test]
+fn an_entry_stays_refuted_while_the_blind_gateway_and_the_other_restart_in_turn() {
+    let blind = gateway(&[(Watched, 1, 984), (Down, 100, 984), (Watched, 986, NOW), (Down, 986, NOW)]);
+    assert_eq!(facts(&[&blind, &gateway(&[(Watched, 1, 990), (Watched, 992, NOW)])]), []);
 }
 
 /// Regression test: the first of two parted gateways had found the other again, and was listed as out of order from 3 s in the future.
@@ -421,4 +428,32 @@ fn nothing_is_listed_that_would_begin_only_when_its_refutation_has_ended() {
     let ended = about("b", earlier((Gateway, 900, 998), 0, false));
     let open = about("a", earlier((Gateway, 900, NOW), 0, false));
     assert_eq!(facts(&[&record("a", &[ended], None), &record("b", &[open], None)]), []);
+}
+
+/// Bookings that succeed every second keep a gateway from finding a stop.
+#[test]
+fn the_nodes_are_not_all_down_while_their_gateway_sees_bookings_and_has_no_stop() {
+    let down = |node| Entry { nodes: vec![node], ..earlier((Down, 100 + node as u64, 160 + node as u64), 0, true) };
+    assert_eq!(facts(&[&record("a", &[down(0), down(1), down(2)], None)]), []);
+    assert_eq!(facts(&[&record("a", &[down(0), down(1)], None)]).len(), 2);
+}
+
+#[test]
+fn a_node_that_was_dead_before_stays_so_while_bookings_disprove_the_loss_of_the_others() {
+    let mut entries = failing_checks(102..160);
+    entries[2] = Entry { nodes: vec![2], ..earlier((Down, 50, NOW), 0, true) };
+    assert_eq!(facts(&[&record("a", &entries, None)]), [(Down, 50, NOW)]);
+}
+
+#[test]
+fn one_booking_does_not_disprove_the_short_parts_of_a_stop_in_which_many_attempts_have_failed() {
+    let listed = |fail| facts(&[&record("a", &[entry((Stopped, 100, 120), fail, [108])], None)]);
+    assert_eq!((listed(5), listed(0)), (vec![(Stopped, 100, 108), (Stopped, 109, 120)], vec![]));
+}
+
+#[test]
+fn the_coarse_timeline_of_a_long_outage_does_not_disprove_a_stop_that_both_gateways_have_had() {
+    let stop = entry((Stopped, 400, 460), 0, []);
+    let coarse = about("a", entry((Gateway, 100, 900), 0, 100..900));
+    assert_eq!(stops(std::slice::from_ref(&stop), &[stop.clone(), coarse], None), [(Stopped, 400, 460)]);
 }
