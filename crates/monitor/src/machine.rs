@@ -9,8 +9,8 @@ use crate::leadership::Reign;
 use crate::lookout::Lookout;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
-    BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
-    PROGRESS_COUNTS_FOR, STABLE_AFTER,
+    BOOKING_COUNTS_FOR, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
+    LOSS_SHOWS_WITHIN, PROGRESS_COUNTS_FOR, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
@@ -34,6 +34,8 @@ pub struct Monitor {
     progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
+    /// When no node answered at all during a stop, which may have been the fault of the observer's way to them.
+    unanswered_at: Option<Timestamp>,
     /// When a leader last said that it had a majority, while nothing stood against a booking.
     led_at: Option<Timestamp>,
     /// When bookings last began to fail.
@@ -53,6 +55,7 @@ impl Monitor {
             committed: None,
             progressed: None,
             lacked_majority: None,
+            unanswered_at: None,
             led_at: None,
             failed_since: None,
             reign: Reign::default(),
@@ -223,11 +226,17 @@ impl Monitor {
         let is_back = any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
+        if !any_answers && self.tracks.stopped.is_found() {
+            self.unanswered_at = Some(now);
+        }
         let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(Evidence::is_refused);
         if !self.lookout.is_reconnecting() && !may_be_slow_start {
             for track in self.tracks.of_cluster_mut() {
                 let Some(problem) = track.problem().filter(|problem| !problem.is_confirmed) else { continue };
-                track.confirm(diagnosis.confirmed_after(&problem), now);
+                // The nodes are then reached again one by one, so the first to answer is no witness against the others.
+                let is_disputed = Some(problem.since) <= self.unanswered_at;
+                let least = if is_disputed { DISPUTED_FOR } else { CONFIRMED_AFTER };
+                track.confirm(diagnosis.confirmed_after(&problem).max(least), now);
             }
         }
 

@@ -449,3 +449,20 @@ fn a_node_that_is_cut_off_is_not_believed_that_the_majority_behind_a_limiter_is_
 
     assert_eq!((page.status().answering(), page.status().is_stopped()), (3, false));
 }
+
+/// Regression test: a gateway restarted within a second beside one that reached no node, and the alert said "Start nodes 1 and 2".
+#[test]
+fn a_moment_without_any_node_raises_no_alert_although_they_return_one_by_one() {
+    for (seconds_with_one, alerts) in [(1, 0), (10, 1)] {
+        let mut page = calm_page();
+        page.cluster.defects.extend(page.cluster.nodes().map(|node| (node, Defect::Killed)));
+        page.pass_until(|status| status.is_stopped());
+        page.cluster.defects.pop();
+        page.pass_until(|status| status.answering() == 1);
+        page.pass(seconds_with_one);
+        page.cluster.defects.clear();
+        page.pass(20);
+
+        assert_eq!(page.told(Key::Stopped), (alerts, alerts));
+    }
+}
