@@ -101,7 +101,7 @@ impl Witness {
         }
 
         let run = |run: Incident| Run { span: run.span(), nodes: failover::sort::collect(run.subject) };
-        Self {
+        let mut witness = Self {
             origin: replica.origin.clone(),
             is_lost: replica.is_lost(),
             incidents,
@@ -113,6 +113,22 @@ impl Witness {
             attentive,
             attentive_now,
             short_runs,
+        };
+        witness.continue_over_restarts();
+        witness
+    }
+
+    /// Lets each entry last over a quick restart if the next run has it from its start. Whether people have booked in that time
+    /// is for [`crate::lockout`] to say.
+    fn continue_over_restarts(&mut self) {
+        let restarts: Spans = self.quick_pauses().collect();
+        for (_, entries) in self.incidents.iter_mut().filter(|(topic, _)| !topic.0.is_of_bookings()) {
+            for place in 1..entries.len() {
+                let gap = entries[place - 1].span().end..entries[place].began;
+                if !gap.is_empty() && restarts.covers(gap.clone()) {
+                    entries[place - 1].ended = Some(gap.end);
+                }
+            }
         }
     }
 
@@ -195,6 +211,10 @@ impl Witness {
         pauses.filter(|pause| !pause.is_empty())
     }
 
+    fn quick_pauses(&self) -> impl Iterator<Item = Range<u64>> {
+        self.pauses().filter(|pause| pause.end - pause.start <= QUICK_RESTART_MS)
+    }
+
     /// Returns whether it was attentive until a time, and has then only been restarting, without finding the topic. One that is
     /// lost `now` may be about to return.
     pub fn is_restarting(&self, topic: &Topic, time: &Range<u64>, now: u64) -> bool {
@@ -204,9 +224,11 @@ impl Witness {
         }
 
         let may_return = self.is_lost && now.saturating_sub(self.heard_at) <= QUICK_RESTART_MS;
-        let quick = self.pauses().filter(|pause| pause.end - pause.start <= QUICK_RESTART_MS);
-        let restarts: Spans =
-            quick.chain(self.short_runs.iter()).chain(may_return.then_some(self.heard_at..OPEN)).collect();
+        let restarts: Spans = self
+            .quick_pauses()
+            .chain(self.short_runs.iter())
+            .chain(may_return.then_some(self.heard_at..OPEN))
+            .collect();
         restarts.covers(time.clone())
     }
 

@@ -489,3 +489,13 @@ fn a_gateway_misses_a_node_in_maintenance_only_if_its_stop_names_that_node() {
     let facts = [(Watched, 1, NOW), (Maintenance, 50, NOW), (Stopped, 100, NOW)];
     assert_eq!([2, 3].map(|count| gateway(&facts[..count]).reaches_no_node()), [false, true]);
 }
+
+/// Regression test: a gateway that stayed out of order was listed anew with each restart of the one that missed it.
+#[test]
+fn what_only_one_gateway_finds_before_and_after_its_quick_restart_is_one_incident() {
+    let other = gateway(&[(Watched, 1, NOW)]);
+    for (started, found, count) in [(206, 206, 1), (207, 207, 2), (202, 204, 2)] {
+        let own = gateway(&[(Watched, 1, 200), (Lagging, 100, 200), (Watched, started, NOW), (Lagging, found, NOW)]);
+        assert_eq!(facts(&[&own, &other]).len(), count);
+    }
+}
