@@ -61,6 +61,12 @@ fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
     let topics = hiding.chain([(Kind::Stopped, Vec::new())]);
     let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
 
+    if *kind == Kind::Unreachable {
+        // Without reports, it calls a node down that still leads.
+        let down: Spans = witness.times_of(&(Kind::Down, nodes.clone())).collect();
+        blind.extend(down.iter().flat_map(|time| witness.leaderless.within(time)));
+    }
+
     let watching = witness.runs.iter().filter(|run| run.watches(nodes));
     blind.extend(watching.map(|run| run.span.clone()).collect::<Spans>().gaps(0..OPEN));
     blind.into_iter().collect()

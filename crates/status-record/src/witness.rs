@@ -32,6 +32,8 @@ pub(crate) struct Witness {
     pub booked_at: Option<u64>,
     /// When it would have recorded a problem, at a time that is known on the other clocks.
     pub attentive: Spans,
+    /// When it has seen no leader, as far as its record is loaded. It may then have heard only a limiter, or no reports.
+    pub leaderless: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
     attentive_now: Spans,
     /// Its runs that were too short for that, or still are.
@@ -92,6 +94,7 @@ impl Witness {
         let attentive = times(&|run| has_looked(run) && run.clock == Some(Agreement::Agreed)).without(&disputed);
         let attentive_now = times(&|run| has_looked(run) && run.is_open());
         let short_runs = times(&|run| !has_looked(run));
+        let led: Spans = others.iter().filter(|one| one.kind == Kind::Leader).map(Incident::span).collect();
 
         let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
         for mut incident in others.into_iter().filter(|one| one.kind.is_listed()) {
@@ -111,6 +114,7 @@ impl Witness {
             heard_at: now,
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
             attentive,
+            leaderless: led.gaps(horizon.unwrap_or(0)..OPEN),
             attentive_now,
             short_runs,
         };
@@ -195,6 +199,7 @@ impl Witness {
         }
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
+            silent.extend(self.sees_no_more_than(missed));
         }
         if *kind == Kind::Gateway && subject.contains(&self.origin) {
             // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
@@ -271,6 +276,16 @@ impl Witness {
     pub fn misses_other_gateway(&self) -> Spans {
         let outages = self.incidents.values().flatten().filter(|one| one.kind == Kind::Gateway);
         outages.filter(|one| !one.subject.contains(&self.origin)).map(Incident::span).map(widened).collect()
+    }
+
+    /// Returns when it has seen no leader, nor reached any of the nodes that another gateway has `missed`. That it has no stop then
+    /// only means that it knows less.
+    fn sees_no_more_than(&self, missed: &[String]) -> Spans {
+        let reached = |node: &String| {
+            let absences = [Kind::Down, Kind::Unreachable].map(|kind| (kind, vec![node.clone()]));
+            absences.iter().flat_map(|topic| self.times_of(topic)).collect::<Spans>().gaps(0..OPEN)
+        };
+        self.leaderless.without(&missed.iter().flat_map(reached).collect())
     }
 
     /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.

@@ -98,7 +98,7 @@ fn a_browser_with_a_wrong_clock_has_the_times_of_the_gateway() {
 #[test]
 fn a_gateway_without_a_network_neither_adds_nor_hides_anything() {
     let blind = gateway(&[(Watched, 1, NOW), (Down, 50, 900), (Stopped, 50, 900)]);
-    let seen = [(Down, 100, 110), (CutOff, 200, 210), (Slow, 300, 310), (Watched, 1, NOW)];
+    let seen = [(Down, 100, 110), (CutOff, 200, 210), (Slow, 300, 310), (Watched, 1, NOW), (Leader, 1, NOW)];
     let mut found = facts(&[&blind, &gateway(&seen)]);
     found.sort_unstable();
     assert_eq!(found, seen[..3]);

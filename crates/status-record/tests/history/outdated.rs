@@ -68,7 +68,7 @@ fn a_link_that_has_kept_failing_does_not_go_on_doing_so_on_the_word_of_a_gateway
 /// Regression test: a crash left the list, because a gateway that reached no node still had that node as unreachable.
 #[test]
 fn a_node_is_not_merely_unreachable_on_the_word_of_a_gateway_that_no_longer_hears_its_peers() {
-    let other = [ALWAYS, (Down, 150, 180)];
+    let other = [ALWAYS, (Leader, 1, NOW), (Down, 150, 180)];
     let blind = [ALWAYS, (Unreachable, 100, 200), (Stopped, 120, 200)];
 
     assert_eq!(facts(&[&gateway(&blind), &gateway(&other)]), [(Down, 150, 180)]);
@@ -82,4 +82,12 @@ fn a_gateway_whose_checks_of_a_node_are_forbidden_does_not_refute_its_death() {
     forbidden.ended[0].probed = true;
 
     assert_eq!(facts(&[&of_page(forbidden), &gateway(&[ALWAYS, (Down, 150, 180)])]), [(Down, 150, 180)]);
+}
+
+/// Regression test: a leader behind a firewall was listed as down, on the word of a gateway that got no reports.
+#[test]
+fn a_node_stays_unreachable_although_a_gateway_that_sees_no_leader_calls_it_down() {
+    let informed = [ALWAYS, (Unreachable, 100, 200), (Stopped, 100, 200)];
+    let ignorant = [ALWAYS, (Leader, 1, 100), (Down, 100, 200)];
+    assert_eq!(facts(&[&gateway(&informed), &gateway(&ignorant)]), [(Stopped, 100, 200), (Unreachable, 100, 200)]);
 }

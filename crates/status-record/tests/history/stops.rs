@@ -9,6 +9,7 @@ use super::*;
 fn record(origin: &str, entries: &[Entry], last_booking: Option<u64>) -> Replica {
     let mut page =
         Page { last_booking: last_booking.map(|at| at * 1_000), ..of_three_nodes(page(&[(Watched, 1, NOW)], 0)) };
+    page.open.push(Entry { kind: Leader, ..page.open[0].clone() });
     page.open.extend(entries.iter().filter(|entry| entry.ended.is_none()).cloned());
     page.ended.extend(entries.iter().filter(|entry| entry.ended.is_some()).cloned());
 
@@ -112,7 +113,8 @@ fn a_gateway_that_nobody_knows_to_be_unheard_may_have_taken_bookings_until_its_l
 #[test]
 fn a_stop_is_not_listed_for_a_time_of_which_the_record_of_another_gateway_has_yet_to_be_loaded() {
     let mut late = Replica::of_gateway("b");
-    let open = [page(&[(Watched, 1, NOW)], 0).open, vec![about("a", entry((Gateway, 900, NOW), 0, 900..985))]].concat();
+    let sound = page(&[(Watched, 1, NOW), (Leader, 1, NOW)], 0);
+    let open = [sound.open, vec![about("a", entry((Gateway, 900, NOW), 0, 900..985))]].concat();
     load(&mut late, Page { open, ..Page::default() }, 985, 0);
 
     assert_eq!(facts(&[&record("a", &[entry((Stopped, 900, NOW), 5, [])], None), &late]), [(Gateway, 900, NOW)]);
@@ -456,4 +458,13 @@ fn the_coarse_timeline_of_a_long_outage_does_not_disprove_a_stop_that_both_gatew
     let stop = entry((Stopped, 400, 460), 0, []);
     let coarse = about("a", entry((Gateway, 100, 900), 0, 100..900));
     assert_eq!(stops(std::slice::from_ref(&stop), &[stop.clone(), coarse], None), [(Stopped, 400, 460)]);
+}
+
+/// Regression test: a spare gateway heard only a limiter, and a partition of the nodes was listed as a stop at the other gateway.
+#[test]
+fn a_stop_in_which_all_nodes_answer_is_refuted_only_by_a_gateway_that_sees_a_leader() {
+    let own = record("a", &[entry((Stopped, 100, 160), 0, [])], None);
+    for (led_until, expected) in [(90, vec![(Stopped, 100, 160)]), (NOW, vec![])] {
+        assert_eq!(facts(&[&own, &gateway(&[(Watched, 1, NOW), (Leader, 1, led_until)])]), expected);
+    }
 }
