@@ -157,7 +157,7 @@ impl Ledger {
         }
         for (node, attempt) in with(Outcome::Taken) {
             if let Some(suspect) = self.suspects.get_mut(node) {
-                suspect.find_taken();
+                suspect.find_taken(now);
             }
             self.serve(*node, attempt.booking, now);
         }

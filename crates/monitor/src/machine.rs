@@ -18,9 +18,7 @@ use crate::replication::Replication;
 use crate::status::majority;
 use crate::stop::Stop;
 use crate::tracks::{NodeTracks, Tracks};
-use crate::{
-    Bookings, Contact, Failures, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Sight, Status,
-};
+use crate::{Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Sight, Status};
 
 #[derive(Debug)]
 pub struct Monitor {
@@ -208,19 +206,8 @@ impl Monitor {
             self.tracks.stopped.backdate(Some(fell_silent).max(self.tracks.experience.succeeded_at).max(had_majority));
         }
 
-        let failing = self
-            .tracks
-            .experience
-            .failures
-            .map(|Failures { attempts, at, .. }| Fault::FailingBookings { attempts, at });
-        self.tracks.failing_bookings.update(
-            Key::FailingBookings,
-            failing.map_or(Finding::Absent, Finding::Certain),
-            now,
-        );
-        let failing_since = self.tracks.experience.failures.map(|failures| failures.since);
-        self.tracks.failing_bookings.backdate(failing_since);
-        self.failed_since = failing_since.or(self.failed_since);
+        self.tracks.update_failing_bookings(now);
+        self.failed_since = self.tracks.experience.failures.map(|failures| failures.since).or(self.failed_since);
 
         let any_answers = diagnosis.any_answers;
         let is_back = any_answers || stop != Finding::Unknown;

@@ -282,6 +282,19 @@ impl Track {
         }
     }
 
+    /// Updates a problem that is known only from the gateways' records. They count its relapses themselves, and it also seems to
+    /// end and to return whenever one of them pauses.
+    pub fn update_on_record(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        let (was_active, mut relapses) = (self.is_active, self.relapses);
+        self.update(key, finding, now);
+
+        relapses.review(now);
+        if self.is_active && !was_active && relapses.occurrences() > 0 {
+            relapses.doubt(now);
+            self.relapses = relapses;
+        }
+    }
+
     fn find(&mut self, key: Key, fault: Fault, now: Timestamp) {
         let is_other_kind = |known: Fault| discriminant(&known) != discriminant(&fault);
         if self.found.is_none() {

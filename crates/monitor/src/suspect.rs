@@ -34,8 +34,9 @@ pub struct Suspect {
     followed: Option<Timestamp>,
     /// The seat of any of them was free.
     has_failed_free_seat: bool,
-    /// How many it has served since.
+    /// How many it has served since, and when the first of them.
     served: u32,
+    served_since: Timestamp,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     /// When any attempt last failed there.
@@ -125,6 +126,11 @@ impl Suspect {
         self.contrasts += 1;
         self.last = self.last.max(at);
         self.note_failure(Witness::Own, at);
+        // Another gateway may tell of a failure only after the node has begun to serve again.
+        if at < self.served_since {
+            return;
+        }
+
         if self.is_known_to_fail() && self.served > 0 {
             self.relapses.begin(at, at);
         }
@@ -133,13 +139,20 @@ impl Suspect {
 
     pub fn serve(&mut self, now: Timestamp) {
         self.streak.succeed(now);
+        self.count_served(now);
+    }
+
+    fn count_served(&mut self, now: Timestamp) {
+        if self.served == 0 {
+            self.served_since = now;
+        }
         self.served = self.served.saturating_add(1);
     }
 
     /// That it finds a seat taken makes up only for failing to say so.
-    pub fn find_taken(&mut self) {
+    pub fn find_taken(&mut self, now: Timestamp) {
         if self.contrasts > 0 && !self.has_failed_free_seat {
-            self.served = self.served.saturating_add(1);
+            self.count_served(now);
         }
     }
 

@@ -9,7 +9,7 @@ use crate::observation::OnRecord;
 use crate::policy::{GATEWAY_FINDS_WITHIN, MOST_ASKED, RECURS_FROM};
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
-use crate::{Experience, Failing, Fault, Key, Recorded};
+use crate::{Experience, Failing, Failures, Fault, Key, Recorded};
 
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -86,7 +86,9 @@ impl Tracks {
         let slowness =
             self.slow_reads(node, diagnosis).unwrap_or_else(|| diagnosis.slowness(node, is_slow_at_gateways));
         let recurs_at_gateways_since = self.experience.unstable_nodes.get(&node).copied();
-        let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
+        let own_calls = diagnosis.failing_calls(node);
+        let is_only_on_record = self.by_gateways.is_some() && !matches!(own_calls, Finding::Present(_));
+        let failing_calls = match (own_calls, self.experience.failing_nodes.get(&node)) {
             (finding, None) => finding,
             (Finding::Present(fault), Some(_)) => Finding::Certain(fault),
             (_, Some(failing)) => Finding::Certain(Fault::FailingCalls(*failing)),
@@ -101,7 +103,12 @@ impl Tracks {
         } else {
             tracks.cut_off.update(Key::CutOff(node), seen(&tracks.cut_off, isolation), now);
         }
-        tracks.failing_calls.update(Key::FailingCalls(node), seen(&tracks.failing_calls, failing_calls), now);
+        let failing_calls = seen(&tracks.failing_calls, failing_calls);
+        if is_only_on_record {
+            tracks.failing_calls.update_on_record(Key::FailingCalls(node), failing_calls, now);
+        } else {
+            tracks.failing_calls.update(Key::FailingCalls(node), failing_calls, now);
+        }
         tracks.failing_calls.backdate(fails_calls_since);
         tracks.lagging.update(Key::Lagging(node), seen(&tracks.lagging, log), now);
         tracks.slow.update(Key::Slow(node), seen(&tracks.slow, slowness), now);
@@ -118,6 +125,19 @@ impl Tracks {
         tracks.unstable.update(Key::Unstable(node), instability, now);
         tracks.unstable.backdate(relapses.recurs_since());
         tracks.unstable.backdate(recurs_at_gateways_since);
+    }
+
+    pub fn update_failing_bookings(&mut self, now: Timestamp) {
+        let failures = self.experience.failures;
+        let fault = failures.map(|Failures { attempts, at, .. }| Fault::FailingBookings { attempts, at });
+        let finding = fault.map_or(Finding::Absent, Finding::Certain);
+
+        if self.by_gateways.is_some() {
+            self.failing_bookings.update_on_record(Key::FailingBookings, finding, now);
+        } else {
+            self.failing_bookings.update(Key::FailingBookings, finding, now);
+        }
+        self.failing_bookings.backdate(failures.map(|failures| failures.since));
     }
 
     pub fn on_record(&self, node: usize) -> OnRecord {

@@ -414,3 +414,24 @@ fn a_failure_of_one_second_does_not_become_a_long_one_through_a_later_attempt_wh
     blamed_after(&mut ledger, &page, (20, 20), &[(0, Outcome::Failed), (1, Outcome::Taken)]);
     assert_eq!(ledger.review(second(30)).failures, None);
 }
+
+/// Regression test: a node was called unstable after its repair.
+#[test]
+fn failures_that_another_gateway_tells_of_only_after_the_repair_are_no_relapses() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    ledger.count(&[], page.status(), Timestamp::ZERO);
+    for at in 1..=23 {
+        let outcome = if at <= 20 { Outcome::Failed } else { Outcome::Succeeded };
+        blamed_after(&mut ledger, &page, (at, at), &[(1, outcome)]);
+
+        let served = vec![(at.saturating_sub(3), 0)];
+        ledger.hear(&[Account { succeeded_at: Some(second(at)), served, ..Account::default() }], page.status());
+    }
+    assert_eq!(blamed_after(&mut ledger, &page, (24, 24), &[]), [1]);
+
+    for at in 25..40 {
+        blamed_after(&mut ledger, &page, (at, at), &[(1, Outcome::Succeeded)]);
+    }
+    assert_eq!(ledger.review(second(40)).unstable_nodes, [].into());
+}

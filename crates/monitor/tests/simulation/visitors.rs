@@ -256,3 +256,16 @@ fn seats_that_fail_at_nodes_which_all_fail_their_checks_too_are_an_outage() {
     let open = history.open_failures().map(|one| (one.began.saturating_sub(began_ms) / 1_000, one.failing_read()));
     assert_eq!(Vec::from_iter(open), [(0, Some(Read::Seats))]);
 }
+
+/// Regression test: "Interruptions keep recurring", and all nodes were unstable, in one unbroken outage.
+#[test]
+fn the_pauses_of_the_gateway_that_sees_the_seats_fail_are_no_relapses() {
+    let mut page = shut_out();
+    for second in 40..100 {
+        page.unread_gateway = (second % 15 < 7 && second < 90).then_some(1);
+        visit(&mut page, second, false);
+    }
+
+    let is_any_unstable = page.status().problems.iter().any(|problem| matches!(problem.key, Key::Unstable(_)));
+    assert_eq!((page.status().bookings, page.status().stops_recur, is_any_unstable), (Bookings::No, false, false));
+}
