@@ -51,12 +51,17 @@ pub enum Agreement {
 impl Lineup {
     /// `aliases` stand for the addresses of the nodes: see [`crate::listing::aliases`].
     pub fn of(nodes: &[Node], aliases: &[String]) -> Self {
+        let lineup = Self::new(aliases, &nodes.iter().map(Node::health).collect::<Vec<_>>());
+        // If two addresses report the same id, either may lead to the wrong machine.
+        let is_unique =
+            |id: &Option<String>| id.is_none() || lineup.ids.iter().filter(|other| *other == id).count() == 1;
+        let answering = nodes.iter().zip(&lineup.ids).filter(|(node, id)| node.has_just_answered() && is_unique(id));
         Self {
             keys: nodes.iter().map(|node| node.key.clone()).collect(),
-            answering: nodes.iter().filter(|node| node.has_just_answered()).map(|node| node.key.clone()).collect(),
+            answering: answering.map(|(node, _)| node.key.clone()).collect(),
             down: nodes.iter().filter(|node| node.is_down()).map(|node| node.key.clone()).collect(),
             are_named: nodes.iter().all(Node::is_named),
-            ..Self::new(aliases, &nodes.iter().map(Node::health).collect::<Vec<_>>())
+            ..lineup
         }
     }
 
@@ -273,5 +278,13 @@ mod tests {
         let of = |nodes| crate::testing::gateway(&crate::testing::configuration(nodes, "")).lineup();
 
         assert_eq!(of("Paris=http://a http://b").compare_machines(&of("http://b Paris=http://a")), OtherOrder);
+    }
+
+    /// Regression test: a frozen node was "reached by another gateway", at which its name led to another node.
+    #[test]
+    fn a_gateway_vouches_for_neither_of_two_addresses_at_which_the_same_node_answers() {
+        let nodes = crate::testing::nodes("Paris=http://a Lyon=http://b Nice=http://c");
+        nodes.iter().zip([0, 1, 1]).for_each(|(node, id)| node.hear(&[Some(serde_json::json!({ "nodeId": id }))]));
+        assert_eq!(Lineup::of(&nodes, &[]).reached(), [("Paris".into(), true)].into());
     }
 }
