@@ -21,14 +21,16 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
     headers.get(HEADER).is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"true"))
 }
 
-/// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review.
-pub fn of(nodes: &[Node], healths: &[Health], status: &Status) -> Vec<bool> {
+/// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review, and
+/// the `recorded` ids include those that only an earlier process has heard.
+pub fn of(nodes: &[Node], healths: &[Health], recorded: &[Option<String>], status: &Status) -> Vec<bool> {
     let unlisted = status.is_checked().then(|| status.unlisted_ids.as_deref().unwrap_or_default());
-    nodes.iter().zip(in_cluster(healths, unlisted)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
+    let in_cluster = in_cluster(healths, recorded, unlisted);
+    nodes.iter().zip(in_cluster).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
 /// `unlisted` are the ids of the members that the gateway may not list; `None` while the nodes have yet to name them.
-fn in_cluster(nodes: &[Health], unlisted: Option<&[String]>) -> Vec<bool> {
+fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[String]>) -> Vec<bool> {
     // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
     // one that was heard last.
     let standing = |node: &Health| match node.report() {
@@ -43,18 +45,21 @@ fn in_cluster(nodes: &[Health], unlisted: Option<&[String]>) -> Vec<bool> {
     let listed: BTreeSet<&String> =
         nodes.iter().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
     // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
-    // have one of the listed ids that no other has. Otherwise it goes by what it knew before.
+    // have one of the listed ids that no other has. Otherwise it goes by its record: by the id, or by the last state.
     let ids: Vec<&String> = nodes.iter().filter_map(|node| node.last_report.id.as_ref()).collect();
     let is_unlisted = |id: &String| unlisted.is_some_and(|ids| ids.contains(id));
     let unclaimed = listed.iter().filter(|id| !ids.contains(id) && !is_unlisted(id)).count();
     let can_tell = unlisted.is_some() && unclaimed >= nodes.len() - ids.len();
-    let may_go_on = unclaimed > 0 || nodes.iter().all(|node| node.heard_at.is_none());
-    let is_listed = |node: &Health| match &node.last_report.id {
-        Some(id) => listed.contains(id),
-        None if node.report().is_some() => false,
-        None => can_tell || (may_go_on && node.is_in_maintenance),
+    let is_any_heard = nodes.iter().any(|node| node.heard_at.is_some());
+    let is_listed = |index: usize, node: &Health| match (&node.last_report.id, recorded.get(index)) {
+        (Some(id), _) => listed.contains(id),
+        _ if node.report().is_some() => false,
+        _ if can_tell => true,
+        (None, Some(Some(id))) if is_any_heard => listed.contains(id) && !ids.contains(&id),
+        _ => node.is_in_maintenance && (unclaimed > 0 || !is_any_heard),
     };
-    nodes.iter().map(|node| is_listed(node) || (is_believed(node) && node.last_report.is_marked)).collect()
+    let is_marked = |node: &Health| is_believed(node) && node.last_report.is_marked;
+    nodes.iter().enumerate().map(|(index, node)| is_listed(index, node) || is_marked(node)).collect()
 }
 
 #[cfg(test)]
@@ -64,7 +69,7 @@ mod tests {
     use super::*;
 
     fn in_cluster(nodes: &[Health]) -> Vec<bool> {
-        super::in_cluster(nodes, Some(&[]))
+        super::in_cluster(nodes, &[], Some(&[]))
     }
 
     fn up(id: impl Into<Value>, listed: Value) -> Health {
@@ -126,9 +131,9 @@ mod tests {
     fn a_node_that_was_never_seen_is_not_taken_for_an_unlisted_member() {
         let nodes = [up(0, json!([4])), never_seen()];
 
-        assert_eq!(super::in_cluster(&nodes, None), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, Some(&["4".into()])), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, Some(&["3".into()])), [false, true]);
+        assert_eq!(super::in_cluster(&nodes, &[], None), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, &[], Some(&["4".into()])), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, &[], Some(&["3".into()])), [false, true]);
     }
 
     /// Regression test: after a restart of the gateway, a node in maintenance was recorded as down beside a dead one.

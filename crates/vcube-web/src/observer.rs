@@ -67,7 +67,7 @@ impl Run {
         (self.monitor, self.ledger) = status_record::resume(&open, record.watched_until(now), nodes.len(), now);
     }
 
-    fn observe(&mut self, nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
+    fn observe(&mut self, nodes: &[Node], siblings: &[Sibling], record: Option<&Record>) -> Vec<Observation> {
         let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
         let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
         let is_foreign = monitor::of_other_cluster(&clusters);
@@ -79,10 +79,11 @@ impl Run {
         let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
 
+        let recorded_ids = record.map(|record| record.complete_ids(&self.ids)).unwrap_or_default();
+        let in_maintenance = maintenance::of(nodes, &healths, &recorded_ids, self.monitor.status());
+
         let mut observations = Vec::new();
-        for (index, is_in_maintenance) in
-            maintenance::of(nodes, &healths, self.monitor.status()).into_iter().enumerate()
-        {
+        for (index, is_in_maintenance) in in_maintenance.into_iter().enumerate() {
             let (node, health) = (&nodes[index], &healths[index]);
             node.note_maintenance(is_in_maintenance);
             observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed, &self.pause)));
@@ -175,7 +176,7 @@ impl Observer {
         let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(booked_here_at, Option::max);
         self.run.ledger.hear(&accounts, self.run.monitor.status());
 
-        let mut observations = self.run.observe(nodes, siblings);
+        let mut observations = self.run.observe(nodes, siblings, self.record.as_ref());
         observations.push(Observation::Bookings(self.run.ledger.review(now)));
         self.run.monitor.handle(observations, now);
 
@@ -220,7 +221,7 @@ impl Observer {
 /// Returns the key of a node, and by what the record knows its machine.
 fn machine((index, node): (usize, &Node)) -> (String, Machine) {
     let name = Some(node.label.clone()).filter(|label| *label != index.to_string());
-    (node.key.clone(), Machine { name, address: node.upstream.address.to_string() })
+    (node.key.clone(), Machine { name, address: node.upstream.address.to_string(), id: None })
 }
 
 #[cfg(test)]
@@ -255,7 +256,7 @@ mod tests {
             tally.attempts.push(Attempt { booking: None, order: 0, began: clock::now(), outcome: Outcome::Failed });
         }
         observer.run = Run::new(&nodes);
-        let observations = observer.run.observe(&nodes, &[]);
+        let observations = observer.run.observe(&nodes, &[], None);
         observer.run.monitor.handle(observations, clock::now());
         observer.count_attempts(&nodes, clock::now());
         assert_eq!(latest(&observer), Some((false, 2)));
@@ -360,20 +361,23 @@ mod tests {
         assert_eq!(faults, [Fault::UnlistedDown { count: 1 }, Fault::OtherCluster]);
     }
 
+    /// Regression test: the maintenance had moved on while the gateway was off, and its log advised to start the wrong node.
     #[test]
-    fn a_new_run_takes_a_maintenance_from_the_record_if_the_node_cannot_be_identified() {
+    fn a_new_run_knows_from_the_record_which_of_two_silent_nodes_is_in_maintenance() {
         const LIST: &str = "http://a http://b http://c";
-        let report = |id: usize| Some(json!({ "nodeId": id, "maintenance": [2] }));
-        let mut observer = Observer::new(Some(Record::open(None)));
-        let before = nodes(LIST);
-        before.iter().enumerate().for_each(|(id, node)| node.hear(&[report(id)]));
-        observer.review(&before, &[]);
+        let report = |id: usize, absent: usize| Some(json!({ "nodeId": id, "maintenance": [absent] }));
+        for absent in [1, 2] {
+            let mut observer = Observer::new(Some(Record::open(None)));
+            let before = nodes(LIST);
+            before.iter().enumerate().for_each(|(id, node)| node.hear(&[report(id, 2)]));
+            observer.review(&before, &[]);
 
-        let after = nodes(LIST);
-        after.iter().zip([report(0), None, None]).for_each(|(node, report)| node.hear(&[report]));
-        observer.run = Run::new(&[]);
-        observer.review(&after, &[]);
-        assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [2]);
+            let after = nodes(LIST);
+            after.iter().zip([report(0, absent), None, None]).for_each(|(node, report)| node.hear(&[report]));
+            observer.run = Run::new(&[]);
+            observer.review(&after, &[]);
+            assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [absent]);
+        }
     }
 
     /// Regression test: a dead node was "reached by another gateway", whose record then refuted its outage.

@@ -154,6 +154,13 @@ impl Record {
         }
     }
 
+    /// Takes the ids that the nodes have told this process, and returns them with those that an earlier one has heard.
+    pub fn complete_ids(&self, told: &[Option<String>]) -> Vec<Option<String>> {
+        let mut content = locked(&self.content);
+        content.note_ids(told);
+        content.ids()
+    }
+
     pub fn storage(&self) -> Storage {
         locked(&self.content).storage
     }
@@ -206,7 +213,7 @@ mod tests {
     }
 
     fn begin_run(record: &mut Record, at: u64) {
-        let machine = |key: &str| (key.to_owned(), Machine { name: None, address: key.to_owned() });
+        let machine = |key: &str| (key.to_owned(), Machine { name: None, address: key.to_owned(), id: None });
         record.begin_run(vec![machine("a"), machine("b")], second(at));
         record.follow(&review(&steady(2), at));
     }

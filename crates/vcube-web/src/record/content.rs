@@ -60,6 +60,9 @@ pub struct Head {
 pub struct Machine {
     pub name: Option<String>,
     pub address: String,
+    /// The id in the cluster that it has last told at this address. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
 }
 
 impl Content {
@@ -93,6 +96,7 @@ impl Content {
             let known = by_name.or_else(|| free().find(|(_, known)| known.address == node.address));
             let place = known.map_or(machines.len(), |(place, _)| place);
             match machines.get_mut(place) {
+                Some(known) if known.address == node.address => known.name = node.name,
                 Some(known) => *known = node,
                 None => machines.push(node),
             }
@@ -120,6 +124,18 @@ impl Content {
             self.count(attempts, now_ms);
         }
         self.forget_before(self.oldest_kept(now_ms));
+    }
+
+    /// Takes the id of each listed node, as far as it is known.
+    pub fn note_ids(&mut self, ids: &[Option<String>]) {
+        for (place, id) in self.listed.iter().zip(ids).filter(|(_, id)| id.is_some()) {
+            self.head.machines[*place].id.clone_from(id);
+        }
+    }
+
+    /// Returns the id that each listed node has last told, also to an earlier process.
+    pub fn ids(&self) -> Vec<Option<String>> {
+        self.listed.iter().map(|place| self.head.machines[*place].id.clone()).collect()
     }
 
     pub fn last_booking(&self) -> Option<u64> {
@@ -254,8 +270,8 @@ mod tests {
     /// Reads a list such as `a Paris=b`.
     pub fn list(nodes: &str) -> Vec<Machine> {
         let machine = |node: &str| match node.split_once('=') {
-            Some((name, address)) => Machine { name: Some(name.into()), address: address.into() },
-            None => Machine { name: None, address: node.into() },
+            Some((name, address)) => Machine { name: Some(name.into()), address: address.into(), id: None },
+            None => Machine { name: None, address: node.into(), id: None },
         };
         nodes.split(' ').map(machine).collect()
     }

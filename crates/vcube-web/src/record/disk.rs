@@ -216,7 +216,7 @@ mod tests {
         disk.open_and_save();
 
         let mut content = locked(&disk.content);
-        content.begin_run(vec![Machine { name: None, address: "a".into() }], 0);
+        content.begin_run(vec![Machine { name: None, address: "a".into(), id: None }], 0);
         content.update(Vec::new(), vec![Entry::default(); 500], ATTEMPTS, 61_000);
         drop(content);
         disk

@@ -106,10 +106,13 @@ impl Gateway {
 
     fn machine(&self, node: usize) -> (String, Machine) {
         if node < 2 {
-            return (NAMES[node].into(), Machine { name: Some(NAMES[node].into()), address: node.to_string() });
+            return (
+                NAMES[node].into(),
+                Machine { name: Some(NAMES[node].into()), address: node.to_string(), id: None },
+            );
         }
         let key = if self.addresses == 0 { NAMES[node].into() } else { format!("key {}", self.addresses) };
-        (key, Machine { name: None, address: format!("address {}", self.addresses) })
+        (key, Machine { name: None, address: format!("address {}", self.addresses), id: None })
     }
 
     fn undergo(&mut self, event: Event, second: u64) {
