@@ -282,7 +282,7 @@ impl Track {
         }
     }
 
-    /// Updates a problem that is known only from the gateways' records. They count its relapses themselves, and it also seems to
+    /// Updates a problem that is known only from the gateways' records. Each counts the relapses that it sees, and it also seems to
     /// end and to return whenever one of them pauses.
     pub fn update_on_record(&mut self, key: Key, finding: Finding, now: Timestamp) {
         let (was_active, mut relapses) = (self.is_active, self.relapses);

@@ -126,7 +126,7 @@ impl Suspect {
         self.contrasts += 1;
         self.last = self.last.max(at);
         self.note_failure(Witness::Own, at);
-        // Another gateway may tell of a failure only after the node has begun to serve again.
+        // The gateway that has served the booking may say so only after this node has begun to serve again.
         if at < self.served_since {
             return;
         }

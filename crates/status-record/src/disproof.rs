@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::incident::{TOLERANCE_MS, Topic};
+use crate::incident::{STATUS, TOLERANCE_MS, Topic};
 use crate::recorder::STOP_CLEARS_WITHIN_MS;
 use crate::successes::Successes;
 use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, widened};
@@ -54,7 +54,9 @@ fn of_nodes(own: &Witness, disproved: &Spans) -> BTreeMap<Topic, Spans> {
 
     let of_loss = |loss: &Incident| -> Vec<Range<u64>> {
         let Some(blindness) = blind.within(loss.span()).next() else { return Vec::new() };
-        let has_booked = loss.impact == Impact::Continued || disproved.overlaps(blindness.clone());
+        // If checks are answered with an error, a single booking keeps a stop away until attempts fail.
+        let is_answered = loss.cause.as_ref().is_some_and(|cause| cause.starts_with(STATUS));
+        let has_booked = (loss.impact == Impact::Continued && !is_answered) || disproved.overlaps(blindness.clone());
         if !has_booked || !loss.begins_about_with(&blindness) {
             return Vec::new();
         }
@@ -64,11 +66,16 @@ fn of_nodes(own: &Witness, disproved: &Spans) -> BTreeMap<Topic, Spans> {
     losses.map(|(topic, losses)| (topic.clone(), losses.iter().flat_map(of_loss).collect())).collect()
 }
 
-/// Returns when all nodes were down for a gateway.
+/// Returns when a gateway has missed all nodes. Only its stops say that of one in maintenance.
 fn blind_times(own: &Witness) -> Spans {
-    let losses = own.incidents.keys().filter(|topic| topic.0 == Kind::Down);
+    let mut missed: BTreeMap<&String, Vec<Range<u64>>> = BTreeMap::new();
+    for entry in own.incidents.values().flatten().filter(|entry| matches!(entry.kind, Kind::Down | Kind::Stopped)) {
+        for node in &entry.subject {
+            missed.entry(node).or_default().push(entry.span());
+        }
+    }
     let lost: BTreeMap<&String, Spans> =
-        losses.filter_map(|topic| Some((topic.1.first()?, own.times_of(topic).collect()))).collect();
+        missed.into_iter().map(|(node, times)| (node, Spans::from_iter(times))).collect();
 
     let never = Spans::default();
     let in_run = |run: &Run| {

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::FailureReason;
-use monitor::{ByRead, Failing, Fault, Key, RECONNECTS_WITHIN, Read};
+use monitor::{Bookings, ByRead, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
 use serde::{Deserialize, Serialize};
 
 use crate::witness::{FINDS_ALL_WITHIN_MS, narrowed};
@@ -14,6 +14,8 @@ pub(crate) const TOLERANCE_MS: u64 = 3_000;
 /// The causes of a node that fails only some kind of requests.
 pub(crate) const ONLY_BOOKINGS: &str = "only-bookings";
 pub(crate) const ONLY_CHECKS: &str = "only-health-checks";
+/// The cause of a node whose checks are answered with an error begins with this.
+pub(crate) const STATUS: &str = "status-";
 
 /// What an incident is about. The names are those of `/status.json`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -252,6 +254,16 @@ impl Incident {
         has_lasted.then(|| Self::new(Kind::Gateway, vec![origin.to_owned()], began))
     }
 
+    /// Returns the leadership that a gateway sees among the nodes with these `keys`. That of an unlisted member names no node.
+    pub fn of_leader(status: &Status, keys: &[String], now_ms: u64) -> Option<Self> {
+        let subject = match status.leading() {
+            Some(node) => vec![keys.get(node)?.clone()],
+            None if status.unlisted > 0 && status.bookings == Bookings::Yes => Vec::new(),
+            None => return None,
+        };
+        Some(Self::new(Kind::Leader, subject, now_ms))
+    }
+
     pub const fn is_open(&self) -> bool {
         self.ended.is_none()
     }
@@ -391,7 +403,7 @@ pub fn cause_of(reason: FailureReason) -> String {
         FailureReason::TimedOut => "timed-out".into(),
         FailureReason::Silent => "silent".into(),
         FailureReason::StreamLost => "stream-lost".into(),
-        FailureReason::Status(status) => format!("status-{status}"),
+        FailureReason::Status(status) => format!("{STATUS}{status}"),
         FailureReason::Malformed => "malformed".into(),
         FailureReason::Draining => "draining".into(),
         FailureReason::Marked => "marked".into(),

@@ -23,20 +23,20 @@ impl<'a> Successes<'a> {
         Self { entry, own, all }
     }
 
-    /// Returns when a timeline shows bookings. That of a long outage is coarse, so it proves nothing while its gateway has a stop.
+    /// Returns when a timeline shows bookings. That of a long entry is coarse, so that of an outage proves nothing while its gateway
+    /// has a stop, and that of a stop nothing about one that has begun much later.
     pub fn proven_bookings(&self) -> Spans {
         let Self { entry, own, all } = *self;
-        let booked_in = |entries: &[Incident]| -> Spans {
-            let telling = entries.iter().filter(|other| entry.overlaps(other) && other.timeline.is_some());
-            telling.flat_map(Incident::booked_times).collect()
-        };
+        let proof =
+            |one: &Incident| one.timeline.as_ref().map(|timeline| timeline.successes(one.began)).unwrap_or_default();
 
-        let mut booked: Vec<Range<u64>> = booked_in(std::slice::from_ref(entry)).iter().collect();
+        let mut booked = Vec::from_iter(proof(entry));
         for other in all.iter().filter(|other| other.origin != own.origin) {
-            let stops = other.incidents_of(&(Kind::Stopped, Vec::new()));
-            let stopped: Spans = stops.iter().filter(|stop| entry.overlaps(stop)).map(Incident::span).collect();
-            booked.extend(booked_in(other.outages_of(own)).without(&stopped));
-            booked.extend(booked_in(stops));
+            let stops = || other.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(|stop| entry.overlaps(stop));
+            let in_outages: Spans =
+                other.outages_of(own).iter().filter(|outage| entry.overlaps(outage)).flat_map(proof).collect();
+            booked.extend(in_outages.without(&stops().map(Incident::span).collect()));
+            booked.extend(stops().filter(|stop| stop.begins_about_with(&entry.span())).flat_map(proof));
         }
         booked.into_iter().collect()
     }

@@ -183,7 +183,7 @@ impl Record {
         let run = Incident::new(Kind::Watched, keys.to_vec(), now_ms);
         let mut all = vec![Incident { clock: Some(self.clock.agreement()), ..run }];
 
-        all.extend(review.status.leading().map(|node| of_node(Kind::Leader, node)));
+        all.extend(Incident::of_leader(review.status, keys, now_ms));
         for node in review.status.nodes_where(|node| node.maintenance.is_some()) {
             all.push(of_node(Kind::Maintenance, node));
         }
@@ -237,6 +237,14 @@ mod tests {
     /// Returns the kind and the nodes of each entry, and the second in which it began.
     fn facts(entries: &[Entry]) -> Vec<(Kind, Vec<usize>, u64)> {
         entries.iter().map(|entry| (entry.kind, entry.nodes.clone(), (entry.began - BEGAN_MS) / 1_000)).collect()
+    }
+
+    #[test]
+    fn a_leader_that_is_not_in_the_list_is_recorded_without_a_node() {
+        let (mut record, mut status) = (record(), steady(2));
+        (status.unlisted, status.bookings) = (1, monitor::Bookings::Yes);
+        record.follow(&review(&status, 10));
+        assert_eq!(facts(&page(&record).open)[1..], [(Kind::Leader, vec![], 10)]);
     }
 
     #[test]

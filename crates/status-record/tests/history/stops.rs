@@ -468,3 +468,23 @@ fn a_stop_in_which_all_nodes_answer_is_refuted_only_by_a_gateway_that_sees_a_lea
         assert_eq!(facts(&[&own, &gateway(&[(Watched, 1, NOW), (Leader, 1, led_until)])]), expected);
     }
 }
+
+#[test]
+fn the_coarse_timeline_of_a_gateway_that_has_long_been_blind_does_not_disprove_the_stop_of_another() {
+    let listed = stops(&[entry((Stopped, 400, 460), 0, [])], &[entry((Stopped, 100, 900), 0, 100..900)], None);
+    assert_eq!(listed, [(Stopped, 400, 460)]);
+}
+
+#[test]
+fn bookings_disprove_the_loss_of_the_other_nodes_beside_one_in_maintenance() {
+    let mut entries = failing_checks(102..160);
+    entries[2] = Entry { nodes: vec![2], ..earlier((Maintenance, 50, NOW), 0, true) };
+    assert_eq!(facts(&[&record("a", &entries, None)]), [(Maintenance, 50, NOW)]);
+}
+
+#[test]
+fn one_booking_does_not_disprove_the_loss_of_nodes_whose_proxies_answer_with_an_error() {
+    let cause = Some("status-503".to_owned());
+    let down = |node| Entry { nodes: vec![node], cause: cause.clone(), ..earlier((Down, 100, 160), 0, true) };
+    assert_eq!(facts(&[&record("a", &[down(0), down(1), down(2)], None)]).len(), 3);
+}

@@ -65,6 +65,14 @@ pub struct Machine {
     pub id: Option<String>,
 }
 
+impl Machine {
+    /// Takes the `newer` description of the same machine. Its id is kept for as long as its address.
+    fn update(&mut self, newer: Self) {
+        let known_id = self.id.take().filter(|_| self.address == newer.address);
+        *self = Self { id: newer.id.or(known_id), ..newer };
+    }
+}
+
 impl Content {
     /// Returns what a later process would read of it.
     #[cfg(test)]
@@ -96,8 +104,7 @@ impl Content {
             let known = by_name.or_else(|| free().find(|(_, known)| known.address == node.address));
             let place = known.map_or(machines.len(), |(place, _)| place);
             match machines.get_mut(place) {
-                Some(known) if known.address == node.address => known.name = node.name,
-                Some(known) => *known = node,
+                Some(known) => known.update(node),
                 None => machines.push(node),
             }
             self.listed.push(place);

@@ -26,10 +26,10 @@ pub struct Lineup {
     /// The key of each node. Earlier versions have none.
     #[serde(default)]
     pub keys: Vec<String>,
-    /// The keys of the nodes that have just answered. Earlier versions have none.
+    /// The keys of the nodes that have just answered, unless another has with the same id. Earlier versions have none.
     #[serde(default)]
     answering: Vec<String>,
-    /// The keys of those whose checks fail. Of the others, only a limiter is heard, or nothing yet.
+    /// The keys of those whose checks fail. Of the others, only a limiter is heard, possibly another node, or nothing yet.
     #[serde(default)]
     down: Vec<String>,
     /// Whether every node has a name.
@@ -52,10 +52,10 @@ impl Lineup {
     /// `aliases` stand for the addresses of the nodes: see [`crate::listing::aliases`].
     pub fn of(nodes: &[Node], aliases: &[String]) -> Self {
         let lineup = Self::new(aliases, &nodes.iter().map(Node::health).collect::<Vec<_>>());
+        let answered = || nodes.iter().zip(&lineup.ids).filter(|(node, _)| node.has_just_answered());
         // If two addresses report the same id, either may lead to the wrong machine.
-        let is_unique =
-            |id: &Option<String>| id.is_none() || lineup.ids.iter().filter(|other| *other == id).count() == 1;
-        let answering = nodes.iter().zip(&lineup.ids).filter(|(node, id)| node.has_just_answered() && is_unique(id));
+        let is_unique = |id: &Option<String>| id.is_none() || answered().filter(|(_, other)| *other == id).count() == 1;
+        let answering = answered().filter(|(_, id)| is_unique(id));
         Self {
             keys: nodes.iter().map(|node| node.key.clone()).collect(),
             answering: answering.map(|(node, _)| node.key.clone()).collect(),

@@ -66,7 +66,7 @@ impl Content {
         for (machine, place) in self.head.machines.drain(..).zip(known) {
             places.push(place.unwrap_or(machines.len()));
             match place {
-                Some(place) => machines[place] = machine,
+                Some(place) => machines[place].update(machine),
                 None => machines.push(machine),
             }
         }
