@@ -160,7 +160,8 @@ impl<'a> Diagnosis<'a> {
         if problem.fault == Fault::UnreachableLeader && evidence.is_watched() {
             return HEARSAY_ARRIVES_WITHIN;
         }
-        if !self.has_reports || self.peers.reached[node].is_some() {
+        let may_report = self.has_reports || self.witnesses().any(|peer| self.nodes[peer].has_ceased_to_serve());
+        if !may_report || self.peers.reached[node].is_some() {
             return CONFIRMED_AFTER;
         }
 

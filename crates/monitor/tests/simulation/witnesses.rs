@@ -466,3 +466,22 @@ fn a_moment_without_any_node_raises_no_alert_although_they_return_one_by_one() {
         assert_eq!(page.told(Key::Stopped), (alerts, alerts));
     }
 }
+
+/// Regression test: the page's gateway restarted, and the alert said "Node 2 is down".
+#[test]
+fn the_death_of_a_node_waits_for_the_word_of_peers_that_have_just_failed_to_report() {
+    let mut page = calm_page();
+    let no_reports = Defect::Requests(Class::Reports, Effect::Refuse, 100);
+    page.cluster.defects.extend([
+        (0, no_reports),
+        (1, no_reports),
+        (2, Defect::Requests(Class::All, Effect::Refuse, 100)),
+    ]);
+    page.pass_until(|status| status.problem(Key::Absent(2)).is_some());
+
+    let is_confirmed_after = |seconds| {
+        page.pass(seconds);
+        page.status().problem(Key::Absent(2)).is_some_and(|problem| problem.is_confirmed)
+    };
+    assert_eq!([2, 3].map(is_confirmed_after), [false, true]);
+}
