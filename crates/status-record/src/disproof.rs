@@ -12,7 +12,7 @@ use crate::{Impact, Incident, Kind, Spans};
 
 const STOPS: Topic = (Kind::Stopped, Vec::new());
 /// Bookings may succeed for this long before the checks show that an outage is over.
-const END_SHOWS_WITHIN_MS: u64 = STOP_CLEARS_WITHIN_MS + TOLERANCE_MS;
+const OUTAGE_CLEARS_WITHIN_MS: u64 = STOP_CLEARS_WITHIN_MS + TOLERANCE_MS;
 
 /// Notes in each witness when bookings have disproved its entries.
 pub(crate) fn mark(witnesses: &mut [Witness]) {
@@ -33,7 +33,7 @@ fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
     let booked = Successes::during(stop, own, all).proven_bookings();
 
     let until = stop.span().end.min(own.heard_at);
-    let inner = stop.began.saturating_add(TOLERANCE_MS)..until.saturating_sub(END_SHOWS_WITHIN_MS);
+    let inner = stop.began.saturating_add(TOLERANCE_MS)..until.saturating_sub(OUTAGE_CLEARS_WITHIN_MS);
     if inner.is_empty() || !booked.overlaps(inner) {
         return Spans::default();
     }
@@ -50,7 +50,7 @@ fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
 fn of_nodes(own: &Witness, disproved: &Spans) -> BTreeMap<Topic, Spans> {
     let blind = blind_times(own);
     let stopped = own.times_of(&STOPS).collect::<Spans>().without(disproved);
-    let is_long = |time: &Range<u64>| time.end.min(own.heard_at).saturating_sub(time.start) >= END_SHOWS_WITHIN_MS;
+    let is_long = |time: &Range<u64>| time.end.min(own.heard_at).saturating_sub(time.start) >= OUTAGE_CLEARS_WITHIN_MS;
 
     let of_loss = |loss: &Incident| -> Vec<Range<u64>> {
         let Some(blindness) = blind.within(loss.span()).next() else { return Vec::new() };

@@ -17,6 +17,7 @@
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `merge` | what follows from the records of all gateways |
+//! | `refutation` | what the checks of one say against the record of another |
 //! | `history` | that, together with the incidents of the browser |
 //! | `successes` | when travellers were served during an entry, by all records |
 //! | `lockout` | when travellers were turned away at one gateway, and nobody booked at any |
@@ -40,6 +41,7 @@ mod positions;
 mod recent;
 mod recorder;
 mod recurrence;
+mod refutation;
 mod replica;
 mod resumption;
 mod spans;

@@ -1,14 +1,13 @@
 //! Joins the gateways' accounts of one topic. An outage is one incident however many have seen it, and none if another gateway knows
 //! better.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::Topic;
-use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
+use crate::refutation::unrefuted_times;
+use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 
-const SHORTEST_REFUTATION_MS: u64 = 2_000;
 /// A beginning was seen if a gateway had watched for this time. Two that resume together do not do so in the same millisecond.
 const SEEN_AFTER_MS: u64 = 1_000;
 
@@ -54,51 +53,6 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     incidents
 }
 
-/// Returns when a gateway has recorded a topic, and no other knows better.
-fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
-    // Most accounts have the same refutations.
-    let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
-    // Where records cannot be aligned, an incident stays.
-    let mut seen = Vec::new();
-    for witness in witnesses {
-        for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
-            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
-                seen.push(account.span());
-            } else if account.kind != Kind::FailingBookings {
-                // No check shows failing bookings, so they have only the times of their lockouts.
-                groups.entry(Claim::of(account)).or_default().extend(witness.counted(topic, account.span()));
-            }
-        }
-    }
-
-    let rest_of = |(claim, spans)| Spans::from_iter(spans).without(&refutations(topic, claim, witnesses));
-    let rest: Vec<Range<u64>> = groups.into_iter().flat_map(rest_of).collect();
-
-    let recorded: Spans = witnesses.iter().flat_map(|witness| witness.times_of(topic)).collect();
-    let refuted = recorded.without(&seen.iter().chain(&rest).cloned().collect());
-    rest.into_iter().filter(|time| !stays_refuted(topic, time, &refuted, witnesses)).chain(seen).collect()
-}
-
-/// Returns whether a time, which follows one in which the entries of a topic were `refuted`, is no evidence for them either.
-fn stays_refuted(topic: &Topic, time: &Range<u64>, refuted: &Spans, witnesses: &[Witness]) -> bool {
-    let before = |ms: u64| refuted.within(time.start.saturating_sub(ms)..time.start).collect::<Spans>().total_ms();
-    if before(1) == 0 {
-        return false;
-    }
-
-    // A refutation may reach some seconds into the future.
-    let now = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
-    if time.start > now {
-        return true;
-    }
-
-    // A shorter refutation may only mean that its gateway had yet to find the problem. The other one may have restarted too.
-    let was_sure = before(FINDS_ALL_WITHIN_MS + QUICK_RESTART_MS) >= FINDS_ALL_WITHIN_MS;
-    let is_brief_gap =
-        time.end - time.start <= QUICK_RESTART_MS && refuted.overlaps(time.end..time.end.saturating_add(1));
-    (was_sure || is_brief_gap) && witnesses.iter().any(|witness| witness.is_restarting(topic, time, now))
-}
-
 /// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that
 /// lasts, the present counts. One gateway is the last to see the end of any stop, so it has to be alone with it for a while.
 fn name_gateway(stop: &mut Incident, common: &Spans, lockouts: &[(Range<u64>, &Witness)]) {
@@ -126,23 +80,6 @@ fn lasted_until(end: u64, seen: &Spans, witnesses: &[Witness], watched: &Spans) 
     let next = seen.within(watched_again..watched_again.saturating_add(FINDS_ALL_WITHIN_MS)).next();
     let begins_run = |at: &u64| witnesses.iter().flat_map(|witness| &witness.runs).any(|run| run.span.start == *at);
     next.map(|span| span.start).filter(begins_run).unwrap_or(watched_again)
-}
-
-/// Returns whether an incident rests on what travellers have met with. A gateway that has reached the nodes meanwhile does not
-/// refute it, because they may not have used that gateway.
-fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
-    match account.kind {
-        Kind::FailingCalls => !account.is_probed,
-        Kind::Unstable => witnesses.iter().any(|witness| witness.has_seen_calls_fail_during(account)),
-        _ => false,
-    }
-}
-
-/// Returns when any gateway knows better than one that has recorded `topic`.
-fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
-    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim)).collect();
-    // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
-    all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
 
 /// Returns the incident that lasted for `span`, from the gateways' accounts of it.

@@ -1,11 +1,11 @@
-//! One gateway's record on the common clock, and what it can say against the record of another.
+//! One gateway's record on the common clock, with the times in which it has watched.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::{Agreement, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS, Replica, Spans, disproof};
+use crate::{Agreement, Incident, Kind, Machines, OPEN, Replica, Spans, disproof};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = monitor::GATEWAY_FINDS_WITHIN.as_millis() as u64;
@@ -13,8 +13,6 @@ pub(crate) const FINDS_ALL_WITHIN_MS: u64 = monitor::GATEWAY_FINDS_WITHIN.as_mil
 pub(crate) const FOLLOWS_WITHIN_MS: u64 = 5_000;
 /// The other gateways may not record a pause of this length.
 pub(crate) const QUICK_RESTART_MS: u64 = 6_000;
-/// After this time, a gateway has seen enough relapses of a node to call it unstable.
-const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
 pub(crate) struct Witness {
     pub origin: String,
@@ -23,7 +21,7 @@ pub(crate) struct Witness {
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
     pub runs: Vec<Run>,
     /// When its entries of a topic do not count. See [`crate::outdated`] and [`crate::disproof`].
-    discounted: BTreeMap<Topic, Spans>,
+    pub discounted: BTreeMap<Topic, Spans>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,
     /// When it last answered.
@@ -35,9 +33,9 @@ pub(crate) struct Witness {
     /// When it has seen no leader, as far as its record is loaded. It may then have heard only a limiter, or no reports.
     pub leaderless: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
-    attentive_now: Spans,
-    /// Its runs that were too short for that, or still are.
-    short_runs: Spans,
+    pub attentive_now: Spans,
+    /// Its runs that were too short to find every problem, or still are.
+    pub short_runs: Spans,
 }
 
 /// A time in which a gateway watched the same nodes.
@@ -49,24 +47,6 @@ pub(crate) struct Run {
 impl Run {
     pub fn watches(&self, nodes: &[String]) -> bool {
         nodes.iter().all(|node| self.nodes.contains(node))
-    }
-}
-
-/// What it depends on, besides its topic, when an account of an incident is refuted.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Claim<'a> {
-    /// Of a stop: the nodes that its gateway has missed.
-    missed: &'a [String],
-    is_lasting: bool,
-    is_probed: bool,
-    /// A gateway that has begun to watch later has not counted the first relapses.
-    counted_from: u64,
-}
-
-impl<'a> Claim<'a> {
-    pub fn of(account: &'a Incident) -> Self {
-        let counted_from = if account.kind == Kind::Unstable { account.began } else { OPEN };
-        Self { missed: &account.subject, is_lasting: account.is_open(), is_probed: account.is_probed, counted_from }
     }
 }
 
@@ -164,98 +144,14 @@ impl Witness {
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
     }
 
-    /// Returns whether the node of an incident has failed travellers' calls here in its time.
-    pub fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
-        let failures = self.incidents_of(&(Kind::FailingCalls, incident.subject.clone()));
-        let of_travellers: Spans = failures.iter().filter(|one| !one.is_probed).map(Incident::span).collect();
-        of_travellers.overlaps(incident.span())
-    }
-
-    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
-    pub fn refutes(&self, topic: &Topic, claim: Claim<'_>) -> Spans {
-        let Claim { missed, is_lasting, is_probed, counted_from } = claim;
-        let (kind, subject) = topic;
-        let hidden_by: &[Kind] = match kind {
-            Kind::Down | Kind::Stopped => &[],
-            Kind::Gateway => &[Kind::Stopped],
-            // Its gateway's checks are forbidden and no peer speaks of the node, so that one cannot tell whether the node runs.
-            Kind::Unreachable if is_probed => &[],
-            Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
-            // Its gateway has not heard the node itself say so.
-            Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
-            // One that has seen the node go down has counted that too.
-            Kind::Unstable => &[Kind::Unreachable],
-            // The nodes themselves say so, or only the gateway that people use sees it.
-            _ => return Spans::default(),
-        };
-
-        let nodes = if kind.is_of_node() { &subject[..] } else { &[] };
-        let topic_of = |kind: &Kind| (*kind, if kind.is_of_cluster() { Vec::new() } else { nodes.to_vec() });
-        let topics = hidden_by.iter().map(topic_of).chain([topic.clone()]);
-        let seen = topics.flat_map(|topic| self.times_of(&topic));
-        let mut silent: Vec<_> = seen.chain(self.unaware_of(nodes, counted_from)).collect();
-        if kind.is_of_node() {
-            silent.extend(self.knows_nothing_of(nodes));
-        }
-        if *kind == Kind::Stopped {
-            silent.extend(self.misses_others_than(missed));
-            silent.extend(self.sees_no_more_than(missed));
-        }
-        if *kind == Kind::Gateway && subject.contains(&self.origin) {
-            // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
-            silent.extend(self.misses_other_gateway().gaps(0..OPEN));
-        }
-
-        let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
-        attentive.collect::<Spans>().without(&silent.into_iter().collect())
-    }
-
     /// Returns the times between its runs.
     pub fn pauses(&self) -> impl Iterator<Item = Range<u64>> {
         let pauses = self.runs.windows(2).map(|pair| pair[0].span.end..pair[1].span.start);
         pauses.filter(|pause| !pause.is_empty())
     }
 
-    fn quick_pauses(&self) -> impl Iterator<Item = Range<u64>> {
+    pub fn quick_pauses(&self) -> impl Iterator<Item = Range<u64>> {
         self.pauses().filter(|pause| pause.end - pause.start <= QUICK_RESTART_MS)
-    }
-
-    /// Returns whether it was attentive until a time, and has then only been restarting, without finding the topic. One that is
-    /// lost `now` may be about to return.
-    pub fn is_restarting(&self, topic: &Topic, time: &Range<u64>, now: u64) -> bool {
-        let was_attentive = self.attentive.covers(time.start.saturating_sub(1)..time.start);
-        if !was_attentive || self.times_of(topic).any(|found| found.start < time.end && time.start < found.end) {
-            return false;
-        }
-
-        let may_return = self.is_lost && now.saturating_sub(self.heard_at) <= QUICK_RESTART_MS;
-        let restarts: Spans = self
-            .quick_pauses()
-            .chain(self.short_runs.iter())
-            .chain(may_return.then_some(self.heard_at..OPEN))
-            .collect();
-        restarts.covers(time.clone())
-    }
-
-    /// Returns when it would not have recorded the death of a node, because it was not let through to it, or went by an
-    /// outdated entry.
-    fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
-        let topics = [Kind::Maintenance, Kind::Unreachable].map(|kind| (kind, nodes.to_vec()));
-        let outdated = topics.iter().filter_map(|topic| self.discounted.get(topic)).flat_map(Spans::iter);
-        let forbidden = self.incidents_of(&topics[1]).iter().filter(|one| one.is_probed);
-        outdated.chain(forbidden.map(Incident::span)).collect()
-    }
-
-    /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has
-    /// `counted_from` an earlier time. It continues its count over a short pause.
-    fn unaware_of(&self, nodes: &[String], counted_from: u64) -> impl Iterator<Item = Range<u64>> {
-        let (with, without): (Vec<_>, Vec<_>) = self.runs.iter().partition(|run| run.watches(nodes));
-        let counts: Spans =
-            with.iter().map(|run| run.span.start..run.span.end.saturating_add(RESUMED_WITHIN_MS)).collect();
-
-        let later: Vec<u64> = counts.iter().map(|count| count.start).filter(|start| *start > counted_from).collect();
-        let counting = later.into_iter().map(|start| start..start.saturating_add(RELAPSES_SHOW_WITHIN_MS));
-        without.into_iter().map(|run| run.span.clone()).chain(counting)
     }
 
     pub fn incidents_of(&self, topic: &Topic) -> &[Incident] {
@@ -276,24 +172,6 @@ impl Witness {
     pub fn misses_other_gateway(&self) -> Spans {
         let outages = self.incidents.values().flatten().filter(|one| one.kind == Kind::Gateway);
         outages.filter(|one| !one.subject.contains(&self.origin)).map(Incident::span).map(widened).collect()
-    }
-
-    /// Returns when it has seen no leader, nor reached any of the nodes that another gateway has `missed`. That it has no stop then
-    /// only means that it knows less.
-    fn sees_no_more_than(&self, missed: &[String]) -> Spans {
-        let reached = |node: &String| {
-            let absences = [Kind::Down, Kind::Unreachable, Kind::Maintenance].map(|kind| (kind, vec![node.clone()]));
-            absences.iter().flat_map(|topic| self.times_of(topic)).collect::<Spans>().gaps(0..OPEN)
-        };
-        self.leaderless.without(&missed.iter().flat_map(reached).collect())
-    }
-
-    /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.
-    fn misses_others_than(&self, nodes: &[String]) -> impl Iterator<Item = Range<u64>> {
-        let is_absence_of_other =
-            |(kind, subject): &Topic| *kind == Kind::Unreachable && subject.iter().any(|node| !nodes.contains(node));
-        let absences = self.incidents.iter().filter(move |(topic, _)| is_absence_of_other(topic));
-        absences.flat_map(|(_, incidents)| incidents).map(Incident::span)
     }
 }
 

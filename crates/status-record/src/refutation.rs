@@ -1,0 +1,198 @@
+//! What the checks of one gateway say against the record of another, whose own network may be at fault.
+//!
+//! A gateway refutes an entry by not having it, but only for the times in which it would have found the problem.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::incident::Topic;
+use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
+use crate::{Incident, Kind, OPEN, RESUMED_WITHIN_MS, Spans};
+
+const SHORTEST_REFUTATION_MS: u64 = 2_000;
+/// After this time, a gateway has seen enough relapses of a node to call it unstable.
+const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
+
+/// Returns when a gateway has recorded a topic, and no other knows better.
+pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
+    // Most accounts have the same refutations.
+    let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
+    // Where records cannot be aligned, an incident stays.
+    let mut seen = Vec::new();
+    for witness in witnesses {
+        for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
+            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
+                seen.push(account.span());
+            } else if account.kind != Kind::FailingBookings {
+                // No check shows failing bookings, so they have only the times of their lockouts.
+                groups.entry(Claim::of(account)).or_default().extend(witness.counted(topic, account.span()));
+            }
+        }
+    }
+
+    let rest_of = |(claim, spans)| Spans::from_iter(spans).without(&refutations(topic, claim, witnesses));
+    let rest: Vec<Range<u64>> = groups.into_iter().flat_map(rest_of).collect();
+
+    let recorded: Spans = witnesses.iter().flat_map(|witness| witness.times_of(topic)).collect();
+    let refuted = recorded.without(&seen.iter().chain(&rest).cloned().collect());
+    rest.into_iter().filter(|time| !stays_refuted(topic, time, &refuted, witnesses)).chain(seen).collect()
+}
+
+/// Returns whether a time, which follows one in which the entries of a topic were `refuted`, is no evidence for them either.
+fn stays_refuted(topic: &Topic, time: &Range<u64>, refuted: &Spans, witnesses: &[Witness]) -> bool {
+    let before = |ms: u64| refuted.within(time.start.saturating_sub(ms)..time.start).collect::<Spans>().total_ms();
+    if before(1) == 0 {
+        return false;
+    }
+
+    // A refutation may reach some seconds into the future.
+    let now = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
+    if time.start > now {
+        return true;
+    }
+
+    // A shorter refutation may only mean that its gateway had yet to find the problem. The other one may have restarted too.
+    let was_sure = before(FINDS_ALL_WITHIN_MS + QUICK_RESTART_MS) >= FINDS_ALL_WITHIN_MS;
+    let is_brief_gap =
+        time.end - time.start <= QUICK_RESTART_MS && refuted.overlaps(time.end..time.end.saturating_add(1));
+    (was_sure || is_brief_gap) && witnesses.iter().any(|witness| witness.is_restarting(topic, time, now))
+}
+
+/// Returns whether an incident rests on what travellers have met with. A gateway that has reached the nodes meanwhile does not
+/// refute it, because they may not have used that gateway.
+fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
+    match account.kind {
+        Kind::FailingCalls => !account.is_probed,
+        Kind::Unstable => witnesses.iter().any(|witness| witness.has_seen_calls_fail_during(account)),
+        _ => false,
+    }
+}
+
+/// Returns when any gateway knows better than one that has recorded `topic`.
+fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
+    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim)).collect();
+    // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
+    all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
+}
+
+/// What it depends on, besides its topic, when an account of an incident is refuted.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Claim<'a> {
+    /// Of a stop: the nodes that its gateway has missed.
+    missed: &'a [String],
+    is_lasting: bool,
+    is_probed: bool,
+    /// A gateway that has begun to watch later has not counted the first relapses.
+    counted_from: u64,
+}
+
+impl<'a> Claim<'a> {
+    fn of(account: &'a Incident) -> Self {
+        let counted_from = if account.kind == Kind::Unstable { account.began } else { OPEN };
+        Self { missed: &account.subject, is_lasting: account.is_open(), is_probed: account.is_probed, counted_from }
+    }
+}
+
+impl Witness {
+    /// Returns whether the node of an incident has failed travellers' calls here in its time.
+    fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
+        let failures = self.incidents_of(&(Kind::FailingCalls, incident.subject.clone()));
+        let of_travellers: Spans = failures.iter().filter(|one| !one.is_probed).map(Incident::span).collect();
+        of_travellers.overlaps(incident.span())
+    }
+
+    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
+    fn refutes(&self, topic: &Topic, claim: Claim<'_>) -> Spans {
+        let Claim { missed, is_lasting, is_probed, counted_from } = claim;
+        let (kind, subject) = topic;
+        let hidden_by: &[Kind] = match kind {
+            Kind::Down | Kind::Stopped => &[],
+            Kind::Gateway => &[Kind::Stopped],
+            // Its gateway's checks are forbidden and no peer speaks of the node, so that one cannot tell whether the node runs.
+            Kind::Unreachable if is_probed => &[],
+            Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
+            // Its gateway has not heard the node itself say so.
+            Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
+            // One that has seen the node go down has counted that too.
+            Kind::Unstable => &[Kind::Unreachable],
+            // The nodes themselves say so, or only the gateway that people use sees it.
+            _ => return Spans::default(),
+        };
+
+        let nodes = if kind.is_of_node() { &subject[..] } else { &[] };
+        let topic_of = |kind: &Kind| (*kind, if kind.is_of_cluster() { Vec::new() } else { nodes.to_vec() });
+        let topics = hidden_by.iter().map(topic_of).chain([topic.clone()]);
+        let seen = topics.flat_map(|topic| self.times_of(&topic));
+        let mut silent: Vec<_> = seen.chain(self.unaware_of(nodes, counted_from)).collect();
+        if kind.is_of_node() {
+            silent.extend(self.knows_nothing_of(nodes));
+        }
+        if *kind == Kind::Stopped {
+            silent.extend(self.misses_others_than(missed));
+            silent.extend(self.sees_no_more_than(missed));
+        }
+        if *kind == Kind::Gateway && subject.contains(&self.origin) {
+            // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
+            silent.extend(self.misses_other_gateway().gaps(0..OPEN));
+        }
+
+        let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
+        attentive.collect::<Spans>().without(&silent.into_iter().collect())
+    }
+
+    /// Returns whether it was attentive until a time, and has then only been restarting, without finding the topic. One that is
+    /// lost `now` may be about to return.
+    fn is_restarting(&self, topic: &Topic, time: &Range<u64>, now: u64) -> bool {
+        let was_attentive = self.attentive.covers(time.start.saturating_sub(1)..time.start);
+        if !was_attentive || self.times_of(topic).any(|found| found.start < time.end && time.start < found.end) {
+            return false;
+        }
+
+        let may_return = self.is_lost && now.saturating_sub(self.heard_at) <= QUICK_RESTART_MS;
+        let restarts: Spans = self
+            .quick_pauses()
+            .chain(self.short_runs.iter())
+            .chain(may_return.then_some(self.heard_at..OPEN))
+            .collect();
+        restarts.covers(time.clone())
+    }
+
+    /// Returns when it would not have recorded the death of a node, because it was not let through to it, or went by an
+    /// outdated entry.
+    fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
+        let topics = [Kind::Maintenance, Kind::Unreachable].map(|kind| (kind, nodes.to_vec()));
+        let outdated = topics.iter().filter_map(|topic| self.discounted.get(topic)).flat_map(Spans::iter);
+        let forbidden = self.incidents_of(&topics[1]).iter().filter(|one| one.is_probed);
+        outdated.chain(forbidden.map(Incident::span)).collect()
+    }
+
+    /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has
+    /// `counted_from` an earlier time. It continues its count over a short pause.
+    fn unaware_of(&self, nodes: &[String], counted_from: u64) -> impl Iterator<Item = Range<u64>> {
+        let (with, without): (Vec<_>, Vec<_>) = self.runs.iter().partition(|run| run.watches(nodes));
+        let counts: Spans =
+            with.iter().map(|run| run.span.start..run.span.end.saturating_add(RESUMED_WITHIN_MS)).collect();
+
+        let later: Vec<u64> = counts.iter().map(|count| count.start).filter(|start| *start > counted_from).collect();
+        let counting = later.into_iter().map(|start| start..start.saturating_add(RELAPSES_SHOW_WITHIN_MS));
+        without.into_iter().map(|run| run.span.clone()).chain(counting)
+    }
+
+    /// Returns when it has seen no leader, nor reached any of the nodes that another gateway has `missed`. That it has no stop then
+    /// only means that it knows less.
+    fn sees_no_more_than(&self, missed: &[String]) -> Spans {
+        let reached = |node: &String| {
+            let absences = [Kind::Down, Kind::Unreachable, Kind::Maintenance].map(|kind| (kind, vec![node.clone()]));
+            absences.iter().flat_map(|topic| self.times_of(topic)).collect::<Spans>().gaps(0..OPEN)
+        };
+        self.leaderless.without(&missed.iter().flat_map(reached).collect())
+    }
+
+    /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.
+    fn misses_others_than(&self, nodes: &[String]) -> impl Iterator<Item = Range<u64>> {
+        let is_absence_of_other =
+            |(kind, subject): &Topic| *kind == Kind::Unreachable && subject.iter().any(|node| !nodes.contains(node));
+        let absences = self.incidents.iter().filter(move |(topic, _)| is_absence_of_other(topic));
+        absences.flat_map(|(_, incidents)| incidents).map(Incident::span)
+    }
+}
