@@ -346,9 +346,14 @@ impl<'a> Diagnosis<'a> {
         [one, other].iter().all(|node| self.nodes.get(*node).is_some_and(|node| node.report().is_some()))
     }
 
-    /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either.
+    /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either. A
+    /// node of an older backend hides nothing, because it has never told of a cut.
     pub fn hides_link(&self, (one, other): (usize, usize)) -> bool {
-        let is_silent = |node: usize| self.nodes[node].report().is_none() && !self.nodes[node].is_planned();
+        let is_silent = |node: usize| {
+            let evidence = &self.nodes[node];
+            let is_older = evidence.is_witness() && evidence.is_anonymous() && !evidence.is_hidden_by_limiter();
+            evidence.report().is_none() && !evidence.is_planned() && !is_older
+        };
         (is_silent(one) && !self.reaches(other, one)) || (is_silent(other) && !self.reaches(one, other))
     }
 

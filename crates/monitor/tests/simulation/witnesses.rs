@@ -485,3 +485,32 @@ fn the_death_of_a_node_waits_for_the_word_of_peers_that_have_just_failed_to_repo
     };
     assert_eq!([2, 3].map(is_confirmed_after), [false, true]);
 }
+
+/// Regression test: in the middle of an upgrade, a repaired link stayed cut for good, because its end had ceased to test it.
+#[test]
+fn a_cut_to_a_node_of_an_older_backend_ends_when_nobody_finds_it_any_more() {
+    let cluster = Cluster::new(3);
+    let mut facts = [NodeFacts::default(); 3];
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+
+    let mut is_cut_after = |seconds: std::ops::Range<u64>, is_tested: bool| {
+        for second in seconds {
+            let now = Timestamp::from_millis(second * 1_000);
+            let mut observations = vec![
+                check(&mut facts[2], 2, &HealthReport::default(), now),
+                Observation::Asked { node: 2, took: Duration::ZERO, reply: Reply::Unsupported },
+            ];
+            for node in [0, 1] {
+                let mut report = cluster.report(node, now);
+                for test in report.tests.iter_mut().filter(|test| test.peer == 2) {
+                    (test.is_own, test.passed) = (node == 0 || is_tested, Some(node == 0 || !is_tested));
+                }
+                observations.push(check(&mut facts[node], node, &cluster.health(node), now));
+                observations.push(Observation::Asked { node, took: Duration::ZERO, reply: Reply::Report(report) });
+            }
+            monitor.handle(observations, now);
+        }
+        monitor.status().problem(Key::Link(1, 2)).is_some()
+    };
+    assert_eq!([is_cut_after(1..20, true), is_cut_after(20..25, false)], [true, false]);
+}
