@@ -32,7 +32,9 @@ pub struct Monitor {
     progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
-    /// When no node answered at all during a stop, which may have been the fault of the observer's way to them.
+    /// Whether any node answered when the present stop was found.
+    is_stop_witnessed: bool,
+    /// When no node answered during a stop without such a witness, which may have been the fault of the observer's way to them.
     unanswered_at: Option<Timestamp>,
     /// When a leader last said that it had a majority, while nothing stood against a booking.
     led_at: Option<Timestamp>,
@@ -53,6 +55,7 @@ impl Monitor {
             committed: None,
             progressed: None,
             lacked_majority: None,
+            is_stop_witnessed: false,
             unanswered_at: None,
             led_at: None,
             failed_since: None,
@@ -182,6 +185,9 @@ impl Monitor {
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
+        if !self.tracks.stopped.is_found() {
+            self.is_stop_witnessed = diagnosis.any_answers;
+        }
         let stop = self.stop(&diagnosis).finding();
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
@@ -213,7 +219,7 @@ impl Monitor {
         let is_back = any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
-        if !any_answers && self.tracks.stopped.is_found() {
+        if !any_answers && self.tracks.stopped.is_found() && !self.is_stop_witnessed {
             self.unanswered_at = Some(now);
         }
         let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(Evidence::is_refused);

@@ -514,3 +514,16 @@ fn a_cut_to_a_node_of_an_older_backend_ends_when_nobody_finds_it_any_more() {
     };
     assert_eq!([is_cut_after(1..20, true), is_cut_after(20..25, false)], [true, false]);
 }
+
+#[test]
+fn a_short_stop_that_a_node_has_witnessed_is_recorded_although_that_node_is_lost_for_a_moment_too() {
+    let mut page = calm_page();
+    page.cluster.defects.extend([(0, Defect::Killed), (1, Defect::Killed)]);
+    page.pass_until(|status| status.is_stopped());
+    page.cluster.defects.push((2, Defect::Killed));
+    page.pass_until(|status| status.answering() == 0);
+    page.cluster.defects.pop();
+    page.pass_until(|status| status.answering() == 1);
+
+    assert!(page.status().problem(Key::Stopped).is_some_and(|stop| stop.is_confirmed));
+}
