@@ -161,3 +161,13 @@ fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
     let result = TestRunner::new(config).run(&stories, |story| tell(&story));
     assert!(result.is_ok(), "{result:?}");
 }
+
+#[test]
+fn nodes_that_keep_failing_bookings_cause_at_most_one_more_alert_while_a_gateway_does_not_hear_the_others() {
+    let defect = Defect::Requests(Class::Bookings, Effect::Refuse, 100);
+    let fault = |node| Fault { node, defect, begins: 16, course: Course::Recurring { on: 26, off: 18 } };
+    let faults = (1..5).map(fault).collect();
+    let mishap = Some((Mishap::Deaf(2), 112, Course::Passing(67)));
+
+    tell(&Story { size: 5, gateways: 3, is_spread: true, faults, mishap, ..Story::default() }).expect("all holds");
+}
