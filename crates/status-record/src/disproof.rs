@@ -4,13 +4,12 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::incident::{STATUS, TOLERANCE_MS, Topic};
+use crate::incident::{STATUS, STOPS, TOLERANCE_MS, Topic};
 use crate::recorder::STOP_CLEARS_WITHIN_MS;
 use crate::successes::Successes;
-use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, widened};
+use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into};
 use crate::{Impact, Incident, Kind, Spans};
 
-const STOPS: Topic = (Kind::Stopped, Vec::new());
 /// Bookings may succeed for this long before the checks show that an outage is over.
 const OUTAGE_CLEARS_WITHIN_MS: u64 = STOP_CLEARS_WITHIN_MS + TOLERANCE_MS;
 
@@ -101,8 +100,7 @@ pub(crate) fn refute_stops(incidents: &mut [Incident]) {
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
         let has_caused_it = |loss: &Range<u64>| {
-            let around = widened(loss.clone());
-            let is_within = around.start <= start && end <= around.end;
+            let is_within = falls_into(&stop.span(), loss.clone());
             let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
             is_as_long || (is_within && stop.impact == Impact::Continued)
         };

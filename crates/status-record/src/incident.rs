@@ -242,6 +242,8 @@ pub struct Outage {
 /// What an incident is about. Two with the same topic at the same time are one.
 pub(crate) type Topic = (Kind, Vec<String>);
 
+pub(crate) const STOPS: Topic = (Kind::Stopped, Vec::new());
+
 impl Incident {
     pub fn new(kind: Kind, subject: Vec<String>, began: u64) -> Self {
         Self { kind, subject, began, ..Self::default() }

@@ -12,7 +12,7 @@ use monitor::{FAILING_ATTEMPTS, Read};
 use crate::incident::TOLERANCE_MS;
 use crate::successes::{Successes, outages_seen_by_others};
 use crate::timeline::share_of;
-use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness, narrowed, widened};
+use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness, falls_into, narrowed};
 use crate::{Incident, Kind, RESUMED_WITHIN_MS, Spans};
 
 /// Returns those times of a stop, or of failing bookings, that the gateway `own` has recorded. In the times of stops that are
@@ -36,7 +36,7 @@ pub(crate) fn restarts(times: &Spans, own: &Witness, all: &[Witness]) -> Vec<Ran
         outage.booked_times().overlaps(gap.clone()) || outage.served_times(Read::Seats).overlaps(gap.clone())
     };
     let was_nobody_served = |gap: &Range<u64>| {
-        let mut outages = outages_seen_by_others(own, all).filter(|outage| covers(outage, gap)).peekable();
+        let mut outages = outages_seen_by_others(own, all).filter(|outage| falls_into(gap, outage.span())).peekable();
         // A quick restart is no outage for the others, which then tell only of their last booking.
         let is_witnessed = outages.peek().is_some() || gap.end - gap.start <= QUICK_RESTART_MS;
         let has_booked = all.iter().any(|witness| witness.booked_at.is_some_and(|at| gap.contains(&at)));
@@ -68,10 +68,12 @@ impl Lockout<'_> {
         }
 
         let successes = Successes::during(account, own, all);
-        let mut times = self.parts_without(&successes.possible_bookings(), |time| self.have_many_attempts_failed(time));
+        let booked = successes.possible_bookings();
+        let mut times = self.parts_without(&booked, |time| self.have_many_attempts_failed(time));
         for (read, timeline) in account.much_failed_reads() {
             let have_many_failed = |time: &Range<u64>| timeline.have_many_failed(account.began, time);
-            times.extend(self.parts_without(&successes.possible_passes(read), have_many_failed));
+            let passed: Spans = booked.iter().chain(successes.possible_reads(read)).collect();
+            times.extend(self.parts_without(&passed, have_many_failed));
         }
         times
     }
@@ -81,7 +83,8 @@ impl Lockout<'_> {
         let Self { account, own, all, .. } = *self;
         let successes = Successes::during(account, own, all);
         let read = account.failing_read();
-        let served = read.map_or_else(|| successes.possible_bookings(), |read| successes.possible_passes(read));
+        let reads = read.into_iter().flat_map(|read| successes.possible_reads(read));
+        let served: Spans = reads.chain(successes.possible_bookings()).collect();
         if !served.overlaps(narrowed(account.span())) {
             return vec![account.span()];
         }
@@ -109,9 +112,4 @@ impl Lockout<'_> {
             None => share_of(*failed_attempts, &(*began..ended.unwrap_or(self.own.heard_at)), time) >= FAILING_ATTEMPTS,
         }
     }
-}
-
-fn covers(outage: &Incident, time: &Range<u64>) -> bool {
-    let around = widened(outage.span());
-    around.start <= time.start && time.end <= around.end
 }

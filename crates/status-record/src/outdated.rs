@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::incident::{TOLERANCE_MS, Topic};
+use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::witness::{Witness, widened};
 use crate::{Kind, OPEN, Spans};
 
@@ -58,7 +58,7 @@ fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
     // That a node is unreachable is the word of the others.
     let speakers = if *kind == Kind::Unreachable { &[] } else { &nodes[..] };
     let hiding = HIDING.into_iter().flat_map(|kind| speakers.iter().map(move |node| (kind, vec![node.clone()])));
-    let topics = hiding.chain([(Kind::Stopped, Vec::new())]);
+    let topics = hiding.chain([STOPS]);
     let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
 
     if *kind == Kind::Unreachable {

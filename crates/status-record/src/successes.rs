@@ -8,7 +8,8 @@ use std::ops::Range;
 
 use monitor::Read;
 
-use crate::witness::{Witness, narrowed, widened};
+use crate::incident::STOPS;
+use crate::witness::{Witness, falls_into, narrowed, widened};
 use crate::{Impact, Incident, Kind, Spans};
 
 /// What the gateways know about the time of an `entry` in the record of their `own` one.
@@ -32,7 +33,7 @@ impl<'a> Successes<'a> {
 
         let mut booked = Vec::from_iter(proof(entry));
         for other in all.iter().filter(|other| other.origin != own.origin) {
-            let stops = || other.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(|stop| entry.overlaps(stop));
+            let stops = || other.incidents_of(&STOPS).iter().filter(|stop| entry.overlaps(stop));
             let in_outages: Spans =
                 other.outages_of(own).iter().filter(|outage| entry.overlaps(outage)).flat_map(proof).collect();
             booked.extend(in_outages.without(&stops().map(Incident::span).collect()));
@@ -70,11 +71,10 @@ impl<'a> Successes<'a> {
         booked.into_iter().collect()
     }
 
-    /// Returns when travellers may have got past a kind of read, because it was served or they have booked.
-    pub fn possible_passes(&self, read: Read) -> Spans {
+    /// Returns when a kind of read may have been served.
+    pub fn possible_reads(&self, read: Read) -> Spans {
         let outages = outages_seen_by_others(self.own, self.all).filter(|outage| self.entry.overlaps(outage));
-        let served = outages.chain([self.entry]).flat_map(|entry| entry.served_times(read));
-        served.chain(self.possible_bookings()).collect()
+        outages.chain([self.entry]).flat_map(|entry| entry.served_times(read)).collect()
     }
 }
 
@@ -100,9 +100,8 @@ fn is_continuation_of_earlier_version(entry: &Incident, own: &Witness) -> bool {
 
 /// The oldest ones note bookings only in the problems of nodes. Those count for a stop that they do not outlast.
 fn booked_by_earlier_version(stop: &Incident, witness: &Witness) -> Option<Range<u64>> {
-    let around = widened(stop.span());
     let shows_booking = |one: &Incident| {
-        let is_no_longer = around.start <= one.began && one.span().end <= around.end;
+        let is_no_longer = falls_into(&one.span(), stop.span());
         let may_be_of_oldest = one.kind.is_of_node() && one.booked_after_ms.is_none();
         may_be_of_oldest && is_no_longer && one.booked_times().overlaps(narrowed(stop.span()))
     };

@@ -180,6 +180,12 @@ pub(crate) fn widened(span: Range<u64>) -> Range<u64> {
     span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS)
 }
 
+/// Returns whether a time falls into another, which is [`widened`] for that.
+pub(crate) fn falls_into(time: &Range<u64>, other: Range<u64>) -> bool {
+    let around = widened(other);
+    around.start <= time.start && time.end <= around.end
+}
+
 /// Returns a time without its ends, which are not exact.
 pub(crate) fn narrowed(span: Range<u64>) -> Range<u64> {
     span.start.saturating_add(TOLERANCE_MS)..span.end.saturating_sub(TOLERANCE_MS)
