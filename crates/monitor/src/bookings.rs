@@ -115,6 +115,8 @@ pub struct Ledger {
     verdicts: BTreeMap<usize, Verdict>,
     /// How many attempts in a row have failed at all gateways together.
     failed_everywhere: u32,
+    /// Some gateway is not heard at present.
+    misses_gateway: bool,
     reads: FailedReads,
     shutout: Shutout,
     succeeded_at: Option<Timestamp>,
@@ -361,7 +363,7 @@ impl Ledger {
         }
         let is_fault_of_node = has_taken_part && is_fault_of_node(attempt.outcome, node, status);
         if is_fault_of_node {
-            self.suspects.entry(node).or_default().fail(attempt, now);
+            self.suspects.entry(node).or_default().fail(attempt, !self.misses_gateway, now);
         }
 
         let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else { return };

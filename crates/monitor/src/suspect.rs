@@ -92,14 +92,16 @@ impl Suspect {
         self.relapses.recurs_since()
     }
 
-    pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
+    /// Takes an attempt that it has failed. Unless the gateway `hears_all` others, it may never learn that one of them has served
+    /// the booking, so the lack of a contrast proves nothing.
+    pub fn fail(&mut self, attempt: Attempt, hears_all: bool, now: Timestamp) {
         // A booking with a key is repeated, and may fail at every node.
         if attempt.booking.is_none() {
             // A few timeouts show that bookings fail, but not whose fault that is.
             self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
         }
         self.tried_at = now;
-        if !self.is_known_to_fail() {
+        if !self.is_known_to_fail() || !hears_all {
             self.failed_at = now;
         }
     }

@@ -13,6 +13,8 @@ use crate::{ByRead, ReadAccount, Status};
 /// What one gateway has seen lately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Account {
+    /// It does not answer, so this is what remains of its last word.
+    pub is_outdated: bool,
     /// When a booking last succeeded through it.
     pub succeeded_at: Option<Timestamp>,
     /// How many attempts have failed there since it last heard of a success.
@@ -57,6 +59,7 @@ impl Ledger {
     /// Returns what to tell the other gateways.
     pub fn account(&self) -> Account {
         Account {
+            is_outdated: false,
             succeeded_at: self.succeeded_here_at,
             failed_in_a_row: self.failed_in_a_row(),
             failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
@@ -67,13 +70,14 @@ impl Ledger {
         }
     }
 
-    /// Takes the accounts of the gateways that can be heard. This one is among them, because it cannot tell which it is.
+    /// Takes the accounts of all gateways. This one is among them, because it cannot tell which it is.
     pub fn hear(&mut self, accounts: &[Account], status: &Status) {
         if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
             self.hear_of_success(at);
         }
         let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at));
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
+        self.misses_gateway = accounts.iter().any(|account| account.is_outdated);
         self.shutout.hear(accounts.iter().map(|account| &account.reads));
 
         for account in accounts {

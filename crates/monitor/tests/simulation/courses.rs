@@ -163,7 +163,7 @@ fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
 }
 
 #[test]
-fn nodes_that_keep_failing_bookings_cause_at_most_one_more_alert_while_a_gateway_does_not_hear_the_others() {
+fn nodes_that_keep_failing_bookings_have_no_all_clear_while_a_gateway_does_not_hear_the_others() {
     let defect = Defect::Requests(Class::Bookings, Effect::Refuse, 100);
     let fault = |node| Fault { node, defect, begins: 16, course: Course::Recurring { on: 26, off: 18 } };
     let faults = (1..5).map(fault).collect();

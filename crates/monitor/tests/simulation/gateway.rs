@@ -29,6 +29,10 @@ pub fn origin(gateway: usize) -> String {
     format!("http://gateway-{gateway}")
 }
 
+fn unheard() -> Account {
+    Account { is_outdated: true, ..Account::default() }
+}
+
 pub struct Gateway {
     number: usize,
     pub is_running: bool,
@@ -111,7 +115,7 @@ impl Gateway {
     }
 
     pub fn account(&self) -> Account {
-        self.ledger.account()
+        if self.is_running { self.ledger.account() } else { unheard() }
     }
 
     /// Passes on a booking with an idempotency key, and the earlier ones that are repeated in this second. A client tries one node
@@ -209,9 +213,10 @@ impl Gateway {
         }
     }
 
-    /// Takes what has ended by `now`, and the `accounts` of the gateways that run.
+    /// Takes what has ended by `now`, and the `accounts` of all gateways.
     pub fn review(&mut self, cluster: &Cluster, accounts: &[Account], now: Timestamp) {
-        let accounts = if self.is_deaf { &[] } else { accounts };
+        let unheard = [unheard()];
+        let accounts = if self.is_deaf { &unheard } else { accounts };
         self.reviewed = now;
 
         for (_, node, read) in self.reads.extract_if(.., |(at, ..)| *at <= now) {

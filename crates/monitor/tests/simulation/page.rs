@@ -250,7 +250,7 @@ impl Page {
         }
 
         Gateway::compare_nodes(&mut self.gateways, &self.cluster, self.now);
-        let accounts: Vec<_> = self.gateways.iter().filter(|one| one.is_running).map(Gateway::account).collect();
+        let accounts: Vec<_> = self.gateways.iter().map(Gateway::account).collect();
         for gateway in self.gateways.iter_mut().filter(|one| one.is_running) {
             gateway.check(&self.cluster, self.now);
             gateway.review(&self.cluster, &accounts, self.now + SECOND / 4);

@@ -485,9 +485,7 @@ impl<'a> Trial<'a> {
             let kinds = if self.story.is_tangled() { self.story.faults.len() } else { 1 };
             // A gateway that restarts counts anew, and so may miss one occurrence.
             let restarts = matches!(self.story.mishap, Some((Mishap::Dead(_) | Mishap::Redeployed, ..)));
-            // So may one that does not hear where the bookings succeed that have failed there.
-            let is_deaf = matches!((key, self.story.mishap), (Key::FailingCalls(_), Some((Mishap::Deaf(_), ..))));
-            let missed = usize::from(comes_and_goes && (restarts || is_deaf));
+            let missed = usize::from(comes_and_goes && restarts);
             let is_bounded = began <= most * kinds + missed || (comes_and_goes && may_seem_over);
             prop_assert!(is_bounded, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
         }

@@ -14,6 +14,8 @@ const MOST_COMPARED: usize = 256;
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Latest {
+    #[serde(skip)]
+    is_outdated: bool,
     succeeded_ms_ago: Option<u64>,
     failed_in_a_row: u32,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -58,6 +60,7 @@ impl Latest {
         let ms_ago = |at| now.since(at).as_millis() as u64;
         let aged = |verdict: Verdict| AgedVerdict { standing: verdict.standing, ms_ago: ms_ago(verdict.at) };
         Self {
+            is_outdated: false,
             succeeded_ms_ago: account.succeeded_at.map(ms_ago),
             failed_in_a_row: account.failed_in_a_row,
             failing_for_ms: account.failing_since.map(ms_ago),
@@ -77,6 +80,7 @@ impl Latest {
         let dated = |verdict: &AgedVerdict| Verdict { standing: verdict.standing, at: ago(verdict.ms_ago) };
         let served = self.served.iter().take(MOST_COMPARED);
         Account {
+            is_outdated: self.is_outdated,
             // The steady clock has no time for one that is much older than this process.
             succeeded_at: self
                 .succeeded_ms_ago
@@ -100,7 +104,7 @@ impl Latest {
 
     /// Returns what stays true when its gateway has ceased to answer.
     pub fn outdated(&self) -> Self {
-        Self { succeeded_ms_ago: self.succeeded_ms_ago, ..Self::default() }
+        Self { is_outdated: true, succeeded_ms_ago: self.succeeded_ms_ago, ..Self::default() }
     }
 }
 
@@ -120,6 +124,7 @@ mod tests {
     /// Returns an account whose times begin at this second, and which is about this node.
     fn account(from: u64, node: usize) -> Account {
         Account {
+            is_outdated: false,
             succeeded_at: Some(second(from)),
             failed_in_a_row: 4,
             failing_since: Some(second(from + 1)),
@@ -140,6 +145,13 @@ mod tests {
 
         assert_eq!(latest.account(|key| (key == "Lyon").then_some(2), second(120)), account(110, 2));
         assert!(latest.account(|_| None, second(120)).verdicts.is_empty());
+    }
+
+    #[test]
+    fn of_a_gateway_that_has_ceased_to_answer_only_the_last_booking_remains() {
+        let latest = Latest::of(account(10, 0), |_| "Lyon".into(), second(20)).outdated();
+        let expected = Account { is_outdated: true, succeeded_at: Some(second(10)), ..Account::default() };
+        assert_eq!(latest.account(|_| Some(0), second(20)), expected);
     }
 
     #[test]
