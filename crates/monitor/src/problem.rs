@@ -236,6 +236,15 @@ impl Finding {
     }
 }
 
+/// Who has made a finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Source {
+    Own,
+    /// Only the gateways. Each counts the relapses that it sees. To a page, their problem also seems to end and to return whenever
+    /// one of them pauses, so the page counts none.
+    Record,
+}
+
 /// The course of one possible problem: absent, pending, active, clearing.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Track {
@@ -260,6 +269,10 @@ impl Track {
     };
 
     pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        self.update_from(Source::Own, key, finding, now);
+    }
+
+    pub fn update_from(&mut self, source: Source, key: Key, finding: Finding, now: Timestamp) {
         self.relapses.review(now);
         if finding == Finding::Unknown {
             self.relapses.doubt(now);
@@ -275,23 +288,18 @@ impl Track {
                 self.find(key, fault, now);
                 let has_held = finding == Finding::Certain(fault) || now.since(self.found_at) >= holds(key).begin;
                 if has_held && !self.is_active {
-                    self.is_active = true;
-                    self.relapses.begin(self.found.map_or(now, |problem| problem.since), now);
+                    self.activate(source, now);
                 }
             }
         }
     }
 
-    /// Updates a problem that is known only from the gateways' records. Each counts the relapses that it sees, and it also seems to
-    /// end and to return whenever one of them pauses.
-    pub fn update_on_record(&mut self, key: Key, finding: Finding, now: Timestamp) {
-        let (was_active, mut relapses) = (self.is_active, self.relapses);
-        self.update(key, finding, now);
-
-        relapses.review(now);
-        if self.is_active && !was_active && relapses.occurrences() > 0 {
-            relapses.doubt(now);
-            self.relapses = relapses;
+    fn activate(&mut self, source: Source, now: Timestamp) {
+        self.is_active = true;
+        if source == Source::Record && self.relapses.occurrences() > 0 {
+            self.relapses.doubt(now);
+        } else {
+            self.relapses.begin(self.found.map_or(now, |problem| problem.since), now);
         }
     }
 

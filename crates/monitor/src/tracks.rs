@@ -7,7 +7,7 @@ use failover::{Timestamp, sort};
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
 use crate::policy::{GATEWAY_FINDS_WITHIN, MOST_ASKED, RECURS_FROM};
-use crate::problem::{Finding, Track};
+use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded};
 
@@ -86,13 +86,7 @@ impl Tracks {
         let slowness =
             self.slow_reads(node, diagnosis).unwrap_or_else(|| diagnosis.slowness(node, is_slow_at_gateways));
         let recurs_at_gateways_since = self.experience.unstable_nodes.get(&node).copied();
-        let own_calls = diagnosis.failing_calls(node);
-        let is_only_on_record = self.by_gateways.is_some() && !matches!(own_calls, Finding::Present(_));
-        let failing_calls = match (own_calls, self.experience.failing_nodes.get(&node)) {
-            (finding, None) => finding,
-            (Finding::Present(fault), Some(_)) => Finding::Certain(fault),
-            (_, Some(failing)) => Finding::Certain(Fault::FailingCalls(*failing)),
-        };
+        let (source, failing_calls) = self.failing_calls(node, diagnosis);
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
         let tracks = &mut self.nodes[node];
@@ -104,11 +98,7 @@ impl Tracks {
             tracks.cut_off.update(Key::CutOff(node), seen(&tracks.cut_off, isolation), now);
         }
         let failing_calls = seen(&tracks.failing_calls, failing_calls);
-        if is_only_on_record {
-            tracks.failing_calls.update_on_record(Key::FailingCalls(node), failing_calls, now);
-        } else {
-            tracks.failing_calls.update(Key::FailingCalls(node), failing_calls, now);
-        }
+        tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);
         tracks.failing_calls.backdate(fails_calls_since);
         tracks.lagging.update(Key::Lagging(node), seen(&tracks.lagging, log), now);
         tracks.slow.update(Key::Slow(node), seen(&tracks.slow, slowness), now);
@@ -127,16 +117,26 @@ impl Tracks {
         tracks.unstable.backdate(recurs_at_gateways_since);
     }
 
+    /// Returns which requests a node fails, the observer's own or those of travellers.
+    fn failing_calls(&self, node: usize, diagnosis: &Diagnosis<'_>) -> (Source, Finding) {
+        match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
+            (own @ Finding::Present(_), failing) => (Source::Own, own.certain_if(failing.is_some())),
+            (_, Some(failing)) => (self.source_of_experience(), Finding::Certain(Fault::FailingCalls(*failing))),
+            (own, None) => (Source::Own, own),
+        }
+    }
+
+    /// A gateway sees what becomes of travellers' requests, and a page reads it.
+    const fn source_of_experience(&self) -> Source {
+        if self.by_gateways.is_some() { Source::Record } else { Source::Own }
+    }
+
     pub fn update_failing_bookings(&mut self, now: Timestamp) {
         let failures = self.experience.failures;
         let fault = failures.map(|Failures { attempts, at, .. }| Fault::FailingBookings { attempts, at });
         let finding = fault.map_or(Finding::Absent, Finding::Certain);
 
-        if self.by_gateways.is_some() {
-            self.failing_bookings.update_on_record(Key::FailingBookings, finding, now);
-        } else {
-            self.failing_bookings.update(Key::FailingBookings, finding, now);
-        }
+        self.failing_bookings.update_from(self.source_of_experience(), Key::FailingBookings, finding, now);
         self.failing_bookings.backdate(failures.map(|failures| failures.since));
     }
 
