@@ -7,14 +7,12 @@ use failover::{Duration, FailureReason, Timestamp, sort};
 use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
 use crate::peers::Peers;
-use crate::policy::{
-    CONFIRMED_AFTER, DISPUTED_FOR, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES,
-};
+use crate::policy::{SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
 use crate::problem::Finding;
 use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
-use crate::{Contact, Failing, Fault, Key, Leader, Problem};
+use crate::{Contact, Failing, Fault, Leader};
 
 pub struct Diagnosis<'a> {
     nodes: &'a [Evidence],
@@ -25,7 +23,7 @@ pub struct Diagnosis<'a> {
     /// When any node was last heard.
     heard_at: Timestamp,
     pub any_answers: bool,
-    has_reports: bool,
+    pub has_reports: bool,
     /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
     may_be_disconnected: bool,
     /// When a node that answers last said that it follows a working leader.
@@ -137,35 +135,6 @@ impl<'a> Diagnosis<'a> {
             Some(leader) if self.nodes[leader].is_witness() => self.peers.claims[leader].quorum.or(claim.quorum),
             _ => claim.quorum,
         }
-    }
-
-    /// Returns how long a problem has to last before it is recorded and alerted, by how much is yet to be heard about it.
-    pub fn confirmed_after(&self, problem: &Problem) -> Duration {
-        if !self.any_answers {
-            return DISPUTED_FOR;
-        }
-        let Key::Absent(node) = problem.key else { return CONFIRMED_AFTER };
-
-        // The followers of a leader that has died elect another. Otherwise it is behind a firewall, which has another remedy.
-        let seems_down = matches!(problem.fault, Fault::Down(_));
-        if seems_down && (self.peers.is_followed(node) || self.is_running(node)) {
-            return HEARSAY_ARRIVES_WITHIN;
-        }
-        // Another gateway may be about to turn out to reach it. A refusal has a harmless remedy.
-        let evidence = &self.nodes[node];
-        if seems_down && evidence.dispute().since.is_some() && !evidence.is_refused() {
-            return NEWS_TAKES;
-        }
-        // The record may be about to say so too, before the advice has a leader stopped.
-        if problem.fault == Fault::UnreachableLeader && evidence.is_watched() {
-            return HEARSAY_ARRIVES_WITHIN;
-        }
-        let may_report = self.has_reports || self.witnesses().any(|peer| self.nodes[peer].has_ceased_to_serve());
-        if !may_report || self.peers.reached[node].is_some() {
-            return CONFIRMED_AFTER;
-        }
-
-        if self.peers.is_reached_by_hearsay(node) { HEARSAY_ARRIVES_WITHIN } else { DISPUTED_FOR }
     }
 
     /// Returns whether the leader that a node names cannot be asked if it has a majority.

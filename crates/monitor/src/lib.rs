@@ -20,6 +20,7 @@
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
+//! | `confirmation` | when a problem is recorded and alerted |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what can be spared |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
@@ -34,6 +35,7 @@
 
 mod advice;
 mod bookings;
+mod confirmation;
 mod diagnosis;
 mod evidence;
 mod identity;

@@ -3,14 +3,15 @@
 use failover::{Maintenance, Timestamp, sort};
 
 use crate::bookings::has_other_problem;
+use crate::confirmation::Confirmation;
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::lookout::Lookout;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
-    BOOKING_COUNTS_FOR, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
-    LOSS_SHOWS_WITHIN, PROGRESS_COUNTS_FOR, STABLE_AFTER,
+    BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
+    PROGRESS_COUNTS_FOR, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
@@ -26,16 +27,13 @@ pub struct Monitor {
     replication: Vec<Replication>,
     tracks: Tracks,
     lookout: Lookout,
+    confirmation: Confirmation,
     has_read: bool,
     /// The highest commit index so far, and when it was last seen to grow.
     committed: Option<u64>,
     progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
-    /// Whether any node answered when the present stop was found.
-    is_stop_witnessed: bool,
-    /// When no node answered during a stop without such a witness, which may have been the fault of the observer's way to them.
-    unanswered_at: Option<Timestamp>,
     /// When a leader last said that it had a majority, while nothing stood against a booking.
     led_at: Option<Timestamp>,
     /// When bookings last began to fail.
@@ -51,12 +49,11 @@ impl Monitor {
             replication: vec![Replication::default(); nodes],
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             lookout: Lookout::new(now),
+            confirmation: Confirmation::default(),
             has_read: false,
             committed: None,
             progressed: None,
             lacked_majority: None,
-            is_stop_witnessed: false,
-            unanswered_at: None,
             led_at: None,
             failed_since: None,
             reign: Reign::default(),
@@ -185,9 +182,6 @@ impl Monitor {
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
-        if !self.tracks.stopped.is_found() {
-            self.is_stop_witnessed = diagnosis.any_answers;
-        }
         let stop = self.stop(&diagnosis).finding();
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
@@ -215,24 +209,10 @@ impl Monitor {
         self.tracks.update_failing_bookings(now);
         self.failed_since = self.tracks.experience.failures.map(|failures| failures.since).or(self.failed_since);
 
-        let any_answers = diagnosis.any_answers;
-        let is_back = any_answers || stop != Finding::Unknown;
+        let is_back = diagnosis.any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
-        if !any_answers && self.tracks.stopped.is_found() && !self.is_stop_witnessed {
-            self.unanswered_at = Some(now);
-        }
-        let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(Evidence::is_refused);
-        if !self.lookout.is_reconnecting() && !may_be_slow_start {
-            for track in self.tracks.of_cluster_mut() {
-                let Some(problem) = track.problem().filter(|problem| !problem.is_confirmed) else { continue };
-                // The nodes are then reached again one by one, so the first to answer is no witness against the others.
-                let is_disputed = Some(problem.since) <= self.unanswered_at;
-                let least = if is_disputed { DISPUTED_FOR } else { CONFIRMED_AFTER };
-                track.confirm(diagnosis.confirmed_after(&problem).max(least), now);
-            }
-        }
-
+        self.confirmation.review(&mut self.tracks, &diagnosis, &self.lookout);
         self.status = self.summarise(&diagnosis, now);
     }
 
