@@ -30,6 +30,9 @@ pub struct Page {
     pub storage: Storage,
     /// `yes`, `no` or `unknown`.
     pub bookings: String,
+    /// Whether any node answers this gateway; `None` until its checks have shown that. Earlier versions do not say.
+    #[serde(default)]
+    pub reaches_node: Option<bool>,
     /// When a booking last succeeded through this gateway.
     pub last_booking: Option<u64>,
     /// When a booking last succeeded through any gateway that this one has heard since its start. Earlier versions do not say.

@@ -105,17 +105,9 @@ impl Replica {
         self.is_lost
     }
 
-    /// Returns whether the gateway answers, and has on record that none of its nodes does.
+    /// Returns whether the gateway answers, and says that none of its nodes does.
     pub fn reaches_no_node(&self) -> bool {
-        let open = |kind: Kind| self.page.open.iter().filter(move |entry| entry.kind == kind);
-        let is_missed = |node: &usize| {
-            let names_it = |kind| open(kind).any(|entry| entry.nodes.contains(node));
-            // The absence of a node in maintenance has no entry of its own.
-            names_it(Kind::Down)
-                || names_it(Kind::Unreachable)
-                || (names_it(Kind::Maintenance) && names_it(Kind::Stopped))
-        };
-        !self.is_lost && open(Kind::Watched).any(|run| run.nodes.iter().all(is_missed))
+        !self.is_lost && self.page.reaches_node == Some(false)
     }
 
     pub const fn page(&self) -> &Page {

@@ -217,6 +217,13 @@ impl Node {
     }
 }
 
+/// Returns whether any of these nodes answers; `None` until the checks have shown it.
+pub fn reaches_any(healths: &[Health]) -> Option<bool> {
+    let is_any_reached = healths.iter().any(Health::answers);
+    let are_checked = healths.iter().all(|health| health.facts.is_up().is_some());
+    (is_any_reached || are_checked).then_some(is_any_reached)
+}
+
 /// Returns whether a cache has kept a report for so long that its node would seem to lag. Like a 429, it says nothing.
 fn is_old_copy(answer: &Response<Value>) -> bool {
     let age = answer.headers().get(AGE).and_then(|age| age.to_str().ok()?.parse().ok());

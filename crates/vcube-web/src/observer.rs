@@ -11,7 +11,7 @@ use status_record::Kind;
 
 use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
-use crate::node::{Health, Node};
+use crate::node::{Health, Node, reaches_any};
 use crate::record::{Machine, Record, Review};
 use crate::siblings::{self, Clocks, Latest, Sibling};
 use crate::{clock, locked, maintenance};
@@ -38,6 +38,7 @@ struct Run {
     nodes: Vec<(String, NodeAddress)>,
     /// The id that each has last told, unless it belongs to another cluster.
     ids: Vec<Option<String>>,
+    reaches_node: Option<bool>,
     monitor: Monitor,
     ledger: Ledger,
     reviewed: Timestamp,
@@ -50,6 +51,7 @@ impl Run {
         Self {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             ids: Vec::new(),
+            reaches_node: None,
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
             reviewed: clock::now(),
@@ -78,6 +80,7 @@ impl Run {
         };
         let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
+        self.reaches_node = reaches_any(&healths);
 
         let recorded_ids = record.map(|record| record.complete_ids(&self.ids)).unwrap_or_default();
         let in_maintenance = maintenance::of(nodes, &healths, &recorded_ids, self.monitor.status());
@@ -113,6 +116,11 @@ impl Observer {
     /// Returns the id of each node in the cluster, as far as it is known.
     pub fn ids(&self) -> &[Option<String>] {
         &self.run.ids
+    }
+
+    /// Returns whether any node answers; `None` until the checks have shown it.
+    pub fn reaches_node(&self) -> Option<bool> {
+        self.run.reaches_node
     }
 
     /// Returns the attempts since the start of the program.

@@ -2,6 +2,7 @@
 
 mod browser;
 mod outdated;
+mod replica;
 mod stops;
 
 use failover::Timestamp;
@@ -131,43 +132,6 @@ fn neither_a_lost_gateway_nor_one_that_is_starting_contradicts_the_others() {
     assert_eq!(facts(&all), [(Down, 600, NOW)]);
 }
 
-#[test]
-fn pages_are_joined_unless_they_leave_a_hole_or_are_of_another_edition() {
-    let all: Vec<Fact> = (1..10).map(|step| (Down, step * 10, step * 10 + 5)).collect();
-    let part = |from: usize, to: usize| Page { first: from as u64, has_earlier: from > 0, ..page(&all[from..to], 0) };
-    let mut replica = Replica::default();
-    load(&mut replica, part(3, 5), NOW, 0);
-    load(&mut replica, part(4, 6), NOW, 0);
-    assert_eq!(history(&[&replica]).complete_from, 45_000);
-
-    assert!(!replica.take_earlier(Page { edition: 1, ..part(0, 3) }) && replica.take_earlier(part(0, 3)));
-    assert_eq!(*replica.page(), part(0, 6));
-    load(&mut replica, part(7, 9), NOW, 0);
-    assert_eq!(*replica.page(), part(7, 9));
-}
-
-#[test]
-fn a_stop_that_is_not_on_the_latest_page_is_known_and_is_counted_once_when_its_page_arrives() {
-    let earlier = page(&[(Stopped, 100, 137)], 0);
-    let latest = page(&[(Watched, 1, NOW), (Down, 500, 510)], 0);
-    let mut replica = Replica::default();
-    load(&mut replica, Page { first: 1, has_earlier: true, notable: earlier.ended.clone(), ..latest }, NOW, 0);
-    assert_eq!(facts(&[&replica])[0], (Stopped, 100, 137));
-    replica.take_earlier(earlier);
-    assert_eq!(history(&[&replica]).incidents[0].failed_attempts, 5);
-}
-
-/// Regression test: the page said "Last booking: just now" for as long as the cache answered.
-#[test]
-fn a_record_whose_clock_stands_still_is_lost_until_it_moves() {
-    let mut replica = gateway(&[(Watched, 1, NOW)]);
-    let mut is_lost_at = |clock: u64, at: u64| {
-        replica.take_latest(replica.page().clone(), clock * 1_000, at * 1_000..=at * 1_000);
-        replica.is_lost()
-    };
-    assert_eq!([is_lost_at(NOW, NOW), is_lost_at(NOW, NOW + 10), is_lost_at(NOW + 20, NOW + 20)], [false, true, false]);
-}
-
 /// Regression test: the past of a gateway was moved by its present error, and then refuted what all three had seen.
 #[test]
 fn an_outage_stays_when_the_clock_of_one_gateway_goes_back_later() {
@@ -206,39 +170,6 @@ fn a_gateway_refutes_only_a_node_that_it_has_watched() {
         incidents.iter().map(|one| (fact(one), one.subject.clone())).collect::<Vec<_>>(),
         [((Down, 100, 137), words("b"))]
     );
-}
-
-#[test]
-fn a_booking_in_the_future_is_not_the_last_one() {
-    let booked = |at: u64| of_page(Page { last_booking: Some(at * 1_000), ..Page::default() }).last_booking();
-    assert_eq!([NOW - 5, NOW + 3_600].map(booked), [Some(995_000), None]);
-}
-
-/// Regression test: "Bookings stopped" stood while people booked at a gateway that only the page did not reach.
-#[test]
-fn a_gateway_passes_on_the_last_booking_of_the_others_unless_it_lists_other_nodes() {
-    let heard = |at: Option<u64>| {
-        let last_booking_anywhere = at.map(|at| at * 1_000);
-        of_page(Page { last_booking: Some(900_000), last_booking_anywhere, ..Page::default() })
-    };
-
-    let times = [Some(990), Some(NOW + 3_600), None].map(|at| heard(at).last_booking_anywhere());
-    assert_eq!(times, [990_000, 900_000, 900_000].map(Some));
-    assert_eq!(heard(Some(990)).only_failing_bookings().last_booking_anywhere(), None);
-}
-
-#[test]
-fn an_incident_stays_with_its_machine_whatever_the_list_of_its_gateway() {
-    let subject = |keys: &str, nodes: Vec<usize>, former: &str| {
-        let open = vec![Entry { kind: Lagging, nodes, former: words(former), ..Entry::default() }];
-        history(&[&of_page(Page { keys: words(keys), open, ..Page::default() })]).incidents[0].subject.join(" ")
-    };
-
-    assert_eq!(subject("c a b", vec![0], ""), "c");
-    assert_eq!(subject("a b c d", vec![3], ""), "");
-    assert_eq!(subject("x b c", vec![0], ""), "a", "the same machine at another address");
-    assert_eq!(subject("", vec![2], ""), "c", "an earlier version");
-    assert_eq!(subject("a b c", vec![], "Lyon"), "Lyon");
 }
 
 #[test]
@@ -293,15 +224,6 @@ fn the_ends_of_a_link_may_be_named_in_either_order_and_a_lost_gateway_by_its_ori
 }
 
 #[test]
-fn a_machine_that_has_left_the_list_is_found_by_its_key_or_its_name() {
-    let open = vec![Entry { kind: Stopped, nodes: vec![0, 1], former: words("Lyon"), ..Entry::default() }];
-    let replica = of_page(Page { keys: words("gone key"), open, ..Page::default() });
-    let machines = Machines { ids: &words("id"), keys: &words("key"), find_former: &|name| Some(name.to_uppercase()) };
-
-    assert_eq!(History::of(&[&replica], &machines).incidents[0].subject, words("GONE id LYON"));
-}
-
-#[test]
 fn a_node_is_watched_only_in_the_runs_that_list_it() {
     let mut page = page(&[(Watched, 100, 200), (Watched, 300, 400)], 0);
     page.ended[1].nodes = vec![1, 2];
@@ -326,20 +248,6 @@ fn the_history_is_complete_only_as_far_as_every_gateway_that_still_answers_has_b
 
     load(&mut other, Page::default(), NOW, 0);
     assert!(!other.is_lost());
-}
-
-#[test]
-fn the_clock_of_a_gateway_is_corrected_only_beyond_a_second_and_the_last_booking_with_it() {
-    for (ahead_ms, booked_ms) in [(1_000, 900_000), (300_000, 600_000)] {
-        let mut replica = Replica::default();
-        replica.take_latest(
-            Page { last_booking: Some(900_000), ..Page::default() },
-            1_000_000 + ahead_ms,
-            999_900..=1_000_100,
-        );
-
-        assert_eq!(replica.last_booking(), Some(booked_ms));
-    }
 }
 
 #[test]
@@ -438,16 +346,6 @@ fn of_a_gateway_with_other_nodes_only_the_bookings_that_fail_there_count() {
     assert_eq!(facts(&[&own, &other]), [(Down, 100, 200), (FailingBookings, 900, NOW)]);
 }
 
-#[test]
-fn the_id_of_a_node_is_known_from_any_gateway_whatever_the_order_of_its_list() {
-    let knowing = |keys: &str, ids: [Option<&str>; 3]| {
-        of_page(Page { keys: words(keys), ids: ids.map(|id| id.map(String::from)).into(), ..Page::default() })
-    };
-    let all = [&knowing("c a b", [Some("7"), None, None]), &knowing("a b c", [Some("5"), None, None])];
-
-    assert_eq!(history(&all).node_ids, [("a".into(), "5".into()), ("c".into(), "7".into())].into());
-}
-
 /// Regression test: a sound node became "unstable" with the restart of the gateway that had always reached it.
 #[test]
 fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_three_minutes_after_a_long_one() {
@@ -469,25 +367,6 @@ fn a_beginning_was_not_seen_if_it_follows_that_of_the_watch_by_a_moment() {
         record.ended[0].began += later_ms;
         assert_eq!(history(&[&of_page(record)]).incidents[0].is_beginning_unseen, is_unseen);
     }
-}
-
-#[test]
-fn a_record_shows_that_its_gateway_reaches_no_node_while_it_answers_and_misses_all_that_it_watches() {
-    let watching = |nodes: Vec<usize>| {
-        let mut page = page(&[(Watched, 1, NOW), (Down, 100, NOW)], 0);
-        page.open[0].nodes = nodes;
-        of_page(page)
-    };
-    let mut lost = watching(vec![1]);
-    lost.lose();
-
-    assert_eq!([watching(vec![1]), watching(vec![0, 1]), lost].map(|one| one.reaches_no_node()), [true, false, false]);
-}
-
-#[test]
-fn a_gateway_misses_a_node_in_maintenance_only_if_its_stop_names_that_node() {
-    let facts = [(Watched, 1, NOW), (Maintenance, 50, NOW), (Stopped, 100, NOW)];
-    assert_eq!([2, 3].map(|count| gateway(&facts[..count]).reaches_no_node()), [false, true]);
 }
 
 /// Regression test: a gateway that stayed out of order was listed anew with each restart of the one that missed it.

@@ -52,7 +52,7 @@ fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
     let bookings = observer.status().bookings.as_str().to_owned();
-    let ids = observer.ids().to_vec();
+    let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 
     let number = |name: &str| {
@@ -65,7 +65,7 @@ fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     }
 
     let (before, count) = number("before")?.map_or((u64::MAX, LATEST), |before| (before, EARLIER));
-    let page = Page { ids, bookings, last_booking_anywhere, ..locked(&content).page(before, count) };
+    let page = Page { ids, bookings, reaches_node, last_booking_anywhere, ..locked(&content).page(before, count) };
     Ok(serde_json::to_string(&page).unwrap_or_default())
 }
 
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
     use crate::attempts::Attempts;
     use crate::record::Record;
-    use crate::testing::get;
+    use crate::testing::{get, nodes};
 
     fn with_entries(count: usize) -> Mutex<Observer> {
         let record = Record::open(None);
@@ -111,6 +111,18 @@ mod tests {
 
         let page: serde_json::Value = serde_json::from_str(&body(&observer, "").unwrap()).unwrap();
         assert!(page["lastBooking"].is_null() && page["lastBookingAnywhere"].is_u64(), "{page}");
+    }
+
+    #[test]
+    fn a_page_says_whether_the_gateway_reaches_any_node() {
+        for (report, is_reached) in [(Some(json!({})), true), (None, false)] {
+            let (observer, nodes) = (with_entries(0), nodes("http://a"));
+            nodes[0].hear(&[report]);
+            locked(&observer).review_if_due(&nodes, &[]);
+
+            let page: serde_json::Value = serde_json::from_str(&body(&observer, "").unwrap()).unwrap();
+            assert_eq!(page["reachesNode"], is_reached);
+        }
     }
 
     #[test]

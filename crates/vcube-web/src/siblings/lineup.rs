@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::listing::{ADDRESS_DIGEST_BYTES, digest};
-use crate::node::{Health, Node};
+use crate::node::{Health, Node, reaches_any};
 
 const ID_DIGEST_BYTES: usize = 8;
 
@@ -70,10 +70,8 @@ impl Lineup {
         let id = |Health { last_report, .. }: &Health| {
             Some(digest(last_report.cluster_id.iter().chain([last_report.id.as_ref()?]), ID_DIGEST_BYTES))
         };
-        let reaches_node = healths.iter().any(Health::answers);
-        let are_checked = healths.iter().all(|health| health.facts.is_up().is_some());
         Self {
-            reaches_node: (reaches_node || are_checked).then_some(reaches_node),
+            reaches_node: reaches_any(healths),
             addresses: digest(sorted.iter().copied(), ADDRESS_DIGEST_BYTES),
             ranks: addresses.iter().map(|address| sorted.iter().filter(|other| **other < address).count()).collect(),
             ids: healths.iter().map(id).collect(),
