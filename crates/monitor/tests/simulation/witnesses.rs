@@ -1,13 +1,10 @@
 //! What is said while a witness is missing, or changes its word from one second to the next.
 
 use failover::{Duration, HealthReport, Timestamp};
-use monitor::{
-    Bookings, Contact, Fault, Key, Monitor, NodeFacts, NodeStatus, Observation, Pace, PeerTest, Recorded, Remedy,
-    Reply, Sight,
-};
+use monitor::{Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Recorded, Remedy, Reply};
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
-use crate::page::{Page, SECOND, recorded};
+use crate::page::{Page, SECOND};
 
 fn check(facts: &mut NodeFacts, node: usize, health: &HealthReport, now: Timestamp) -> Observation {
     facts.record_check(Ok(health), now, now);
@@ -76,121 +73,10 @@ fn a_node_of_which_the_only_witness_has_good_hearsay_is_never_recorded_as_down()
     assert!(monitor.status().problem(Key::Absent(2)).is_some_and(|problem| problem.is_confirmed));
 }
 
-fn calm_page() -> Page {
+pub fn calm_page() -> Page {
     let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
     page.pass(20);
     page
-}
-
-/// Regression test: the last log index before the first 429 was taken for the present one.
-#[test]
-fn a_node_that_throttles_the_checks_of_a_page_does_not_lag() {
-    for throttling in [vec![0], vec![2], vec![0, 1]] {
-        let mut page = calm_page();
-        page.throttling = throttling;
-        page.pass(90);
-
-        assert_eq!(page.incidents, [], "{:?}", page.throttling);
-    }
-}
-
-#[test]
-fn nothing_is_promised_while_every_check_is_throttled() {
-    let mut page = calm_page();
-    page.throttling = vec![0, 1, 2];
-    page.pass(15);
-
-    assert_eq!((page.status().bookings, page.status().reports_quorum), (Bookings::Unknown, false));
-}
-
-/// Regression test: a bad connection of the administrator made every node unstable.
-#[test]
-fn lost_requests_make_a_node_unstable_only_if_another_loses_none() {
-    for (losing, unstable) in [(vec![0, 1, 2], vec![]), (vec![1, 2], vec![Key::Unstable(1), Key::Unstable(2)])] {
-        let mut page = calm_page();
-        for _ in 0..4 {
-            page.losing = losing.clone();
-            page.pass(12);
-        }
-
-        assert_eq!(page.incidents, unstable);
-    }
-}
-
-#[test]
-fn a_node_of_which_only_a_limiter_is_heard_is_not_counted_on_and_not_asked_more_often() {
-    let mut page = calm_page();
-    page.throttling = vec![2];
-    page.pass(15);
-
-    assert_eq!((page.status().healthy(), page.status().without(1)), (2, None));
-    assert_eq!(page.status().nodes_where(|node| node.is_check_intercepted), [2]);
-    assert_eq!((page.status().bookings, page.status().pace), (Bookings::Yes, Pace::Calm));
-}
-
-#[test]
-fn a_lag_does_not_end_because_the_checks_of_its_node_are_throttled() {
-    let mut page = calm_page();
-    page.cluster.defects.push((2, Defect::Stuck));
-    page.pass(30);
-    page.throttling = vec![2];
-    page.pass(60);
-
-    assert_eq!(page.told(Key::Lagging(2)), (1, 0));
-    assert!(page.status().problem(Key::Lagging(2)).is_some());
-}
-
-/// Regression test: the node in use failed first, and was "down" for a second each time, and then "unstable".
-#[test]
-fn a_connection_of_the_page_that_keeps_dropping_out_is_held_against_no_node() {
-    for (off, on, phase) in [3, 5, 8].into_iter().flat_map(|off| (0..10).map(move |phase| (off, 6, phase))) {
-        let mut page = calm_page();
-        page.pass(phase);
-        for second in 0..6 * (off + on) {
-            if second % (off + on) == 0 {
-                // The second ends before the page has asked again.
-                page.disconnected_until = page.now + Duration::from_millis(off * 1_000 - 5);
-            }
-            if second % 10 == phase {
-                page.read();
-            }
-            page.pass(1);
-
-            let status = page.status();
-            let is_blamed = |node: &NodeStatus| !node.problems.is_empty();
-            let are_all_lost = status.nodes.iter().all(|node| node.contact == Contact::Lost);
-            let is_fair = are_all_lost || status.sight != Sight::Clear || !status.nodes.iter().any(is_blamed);
-            assert!(is_fair, "{off} s off, from {phase} s, at {second} s: {:?}", status.problems);
-        }
-        assert!(page.incidents.iter().all(|key| key.nodes().is_empty()), "{off} s, {phase} s: {:?}", page.incidents);
-    }
-}
-
-/// Regression test: the page reached that node through a gateway with a slow network, and the others through another.
-#[test]
-fn a_node_that_is_slow_only_for_the_page_is_not_slow_if_gateways_watch_it() {
-    for problems in [vec![], vec![Key::Slow(0)]] {
-        let mut page = calm_page();
-        page.cluster.defects.push((0, Defect::Late));
-        page.hear_of_record(recorded(&problems));
-        page.pass(30);
-
-        assert_eq!(page.incidents, problems);
-    }
-}
-
-/// Regression test: a minute after the repair, the errors of one node were forgotten first, and the others became unstable.
-#[test]
-fn requests_that_were_lost_at_every_node_are_held_against_none_afterwards() {
-    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
-    page.pass(15);
-    for losing in [vec![0, 1, 2], vec![0, 1, 2], vec![0, 1, 2], vec![1, 2]] {
-        page.losing = losing;
-        page.pass(12);
-    }
-
-    page.pass(90);
-    assert_eq!(page.incidents, []);
 }
 
 #[test]
@@ -203,39 +89,6 @@ fn a_page_that_opens_learns_from_the_record_which_of_the_silent_nodes_is_out_of_
 
     assert_eq!(page.incidents, [Key::Absent(3)]);
     assert_eq!(page.status().nodes[0].maintenance, None, "a node that answers speaks for itself");
-}
-
-#[test]
-fn without_a_gateway_a_node_that_keeps_stalling_is_unstable_unless_all_that_run_do() {
-    let stall = |node| (node, Defect::Requests(Class::Reports, Effect::Delay(3_000), 100));
-    let cases = [
-        (vec![], vec![stall(1)], vec![Key::Unstable(1)]),
-        (vec![], vec![stall(0), stall(1), stall(2)], vec![]),
-        (vec![(2, Defect::Killed)], vec![stall(0), stall(1)], vec![Key::Absent(2)]),
-    ];
-    for (lasting, recurring, problems) in cases {
-        let mut page = calm_page();
-        page.cluster.defects = lasting.clone();
-        page.pass(90);
-        for _ in 0..12 {
-            page.cluster.defects.extend(&recurring);
-            page.pass(2);
-            page.cluster.defects = lasting.clone();
-            page.pass(5);
-        }
-
-        assert_eq!(page.incidents, problems);
-    }
-}
-
-#[test]
-fn a_node_of_which_only_a_firewall_is_heard_is_unreachable_if_the_gateways_say_so() {
-    let mut page = calm_page();
-    page.throttling = vec![2];
-    page.hear_of_record(Recorded { unreachable: [2].into(), ..Recorded::default() });
-    page.pass(10);
-
-    assert_eq!((page.status().advice[0].remedy, page.told(Key::Absent(2))), (Remedy::RepairLink, (1, 0)));
 }
 
 #[test]
@@ -351,17 +204,6 @@ fn a_cut_is_found_by_an_observer_that_asks_only_once_a_minute() {
 }
 
 #[test]
-fn a_node_in_maintenance_does_not_show_that_the_connection_of_the_page_is_sound() {
-    let mut page = calm_page();
-    page.set_maintenance(2, true);
-    for _ in 0..4 {
-        page.losing = vec![0, 1, 2];
-        page.pass(12);
-    }
-    assert_eq!(page.incidents, []);
-}
-
-#[test]
 fn a_node_that_refuses_connections_for_a_moment_again_and_again_stays_unstable() {
     let mut page = calm_page();
     for round in 0..15 {
@@ -370,19 +212,6 @@ fn a_node_that_refuses_connections_for_a_moment_again_and_again_stays_unstable()
         page.cluster.defects.clear();
         page.pass(16);
         assert!(round < 8 || page.status().problem(Key::Unstable(2)).is_some(), "round {round}");
-    }
-}
-
-#[test]
-fn a_slow_connection_of_the_page_raises_no_incident() {
-    for lag_ms in [600..=600, 100..=1_500, 500..=3_500, 3_500..=3_500] {
-        let mut page = calm_page();
-        page.lag_ms = lag_ms;
-        for _ in 0..20 {
-            page.read();
-            page.pass(10);
-        }
-        assert_eq!(page.incidents, [], "{:?}", page.lag_ms);
     }
 }
 
@@ -423,31 +252,6 @@ fn a_gateway_has_no_confirmed_reason_to_restart_a_silent_node_that_another_one_r
     }
     advised.dedup();
     assert_eq!(advised, [Remedy::RepairLink]);
-}
-
-#[test]
-fn a_node_of_which_only_a_limiter_is_heard_is_down_while_its_peers_miss_it() {
-    let mut page = calm_page();
-    page.throttling = vec![2];
-    page.cluster.defects.push((2, Defect::Killed));
-    page.pass(30);
-    assert_eq!((&page.incidents[..], page.status().advice[0].remedy), (&[Key::Absent(2)][..], Remedy::Start));
-
-    page.cluster.defects.clear();
-    page.pass(10);
-    assert_eq!(page.status().problems, []);
-}
-
-#[test]
-fn a_node_that_is_cut_off_is_not_believed_that_the_majority_behind_a_limiter_is_down() {
-    let mut page = calm_page();
-    page.throttling = vec![1, 2];
-    for peer in [2, 1] {
-        page.cluster.defects.push((0, Defect::CannotReach(peer)));
-        page.pass(30);
-    }
-
-    assert_eq!((page.status().answering(), page.status().is_stopped()), (3, false));
 }
 
 /// Regression test: a gateway restarted within a second beside one that reached no node, and the alert said "Start nodes 1 and 2".

@@ -1,0 +1,122 @@
+//! What is said while the page's own connection may be at fault.
+
+use failover::{Duration, Timestamp};
+use monitor::{Contact, Key, NodeStatus, Sight};
+
+use crate::cluster::{Class, Cluster, Defect, Effect};
+use crate::page::{Page, recorded};
+use crate::witnesses::calm_page;
+
+/// Regression test: a bad connection of the administrator made every node unstable.
+#[test]
+fn lost_requests_make_a_node_unstable_only_if_another_loses_none() {
+    for (losing, unstable) in [(vec![0, 1, 2], vec![]), (vec![1, 2], vec![Key::Unstable(1), Key::Unstable(2)])] {
+        let mut page = calm_page();
+        for _ in 0..4 {
+            page.losing = losing.clone();
+            page.pass(12);
+        }
+
+        assert_eq!(page.incidents, unstable);
+    }
+}
+
+/// Regression test: the node in use failed first, and was "down" for a second each time, and then "unstable".
+#[test]
+fn a_connection_of_the_page_that_keeps_dropping_out_is_held_against_no_node() {
+    for (off, on, phase) in [3, 5, 8].into_iter().flat_map(|off| (0..10).map(move |phase| (off, 6, phase))) {
+        let mut page = calm_page();
+        page.pass(phase);
+        for second in 0..6 * (off + on) {
+            if second % (off + on) == 0 {
+                // The second ends before the page has asked again.
+                page.disconnected_until = page.now + Duration::from_millis(off * 1_000 - 5);
+            }
+            if second % 10 == phase {
+                page.read();
+            }
+            page.pass(1);
+
+            let status = page.status();
+            let is_blamed = |node: &NodeStatus| !node.problems.is_empty();
+            let are_all_lost = status.nodes.iter().all(|node| node.contact == Contact::Lost);
+            let is_fair = are_all_lost || status.sight != Sight::Clear || !status.nodes.iter().any(is_blamed);
+            assert!(is_fair, "{off} s off, from {phase} s, at {second} s: {:?}", status.problems);
+        }
+        assert!(page.incidents.iter().all(|key| key.nodes().is_empty()), "{off} s, {phase} s: {:?}", page.incidents);
+    }
+}
+
+/// Regression test: the page reached that node through a gateway with a slow network, and the others through another.
+#[test]
+fn a_node_that_is_slow_only_for_the_page_is_not_slow_if_gateways_watch_it() {
+    for problems in [vec![], vec![Key::Slow(0)]] {
+        let mut page = calm_page();
+        page.cluster.defects.push((0, Defect::Late));
+        page.hear_of_record(recorded(&problems));
+        page.pass(30);
+
+        assert_eq!(page.incidents, problems);
+    }
+}
+
+/// Regression test: a minute after the repair, the errors of one node were forgotten first, and the others became unstable.
+#[test]
+fn requests_that_were_lost_at_every_node_are_held_against_none_afterwards() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.pass(15);
+    for losing in [vec![0, 1, 2], vec![0, 1, 2], vec![0, 1, 2], vec![1, 2]] {
+        page.losing = losing;
+        page.pass(12);
+    }
+
+    page.pass(90);
+    assert_eq!(page.incidents, []);
+}
+
+#[test]
+fn without_a_gateway_a_node_that_keeps_stalling_is_unstable_unless_all_that_run_do() {
+    let stall = |node| (node, Defect::Requests(Class::Reports, Effect::Delay(3_000), 100));
+    let cases = [
+        (vec![], vec![stall(1)], vec![Key::Unstable(1)]),
+        (vec![], vec![stall(0), stall(1), stall(2)], vec![]),
+        (vec![(2, Defect::Killed)], vec![stall(0), stall(1)], vec![Key::Absent(2)]),
+    ];
+    for (lasting, recurring, problems) in cases {
+        let mut page = calm_page();
+        page.cluster.defects = lasting.clone();
+        page.pass(90);
+        for _ in 0..12 {
+            page.cluster.defects.extend(&recurring);
+            page.pass(2);
+            page.cluster.defects = lasting.clone();
+            page.pass(5);
+        }
+
+        assert_eq!(page.incidents, problems);
+    }
+}
+
+#[test]
+fn a_node_in_maintenance_does_not_show_that_the_connection_of_the_page_is_sound() {
+    let mut page = calm_page();
+    page.set_maintenance(2, true);
+    for _ in 0..4 {
+        page.losing = vec![0, 1, 2];
+        page.pass(12);
+    }
+    assert_eq!(page.incidents, []);
+}
+
+#[test]
+fn a_slow_connection_of_the_page_raises_no_incident() {
+    for lag_ms in [600..=600, 100..=1_500, 500..=3_500, 3_500..=3_500] {
+        let mut page = calm_page();
+        page.lag_ms = lag_ms;
+        for _ in 0..20 {
+            page.read();
+            page.pass(10);
+        }
+        assert_eq!(page.incidents, [], "{:?}", page.lag_ms);
+    }
+}

@@ -1,0 +1,85 @@
+//! What is said while a limiter or a firewall answers in place of a node.
+
+use monitor::{Bookings, Key, Pace, Recorded, Remedy};
+
+use crate::cluster::Defect;
+use crate::witnesses::calm_page;
+
+/// Regression test: the last log index before the first 429 was taken for the present one.
+#[test]
+fn a_node_that_throttles_the_checks_of_a_page_does_not_lag() {
+    for throttling in [vec![0], vec![2], vec![0, 1]] {
+        let mut page = calm_page();
+        page.throttling = throttling;
+        page.pass(90);
+
+        assert_eq!(page.incidents, [], "{:?}", page.throttling);
+    }
+}
+
+#[test]
+fn nothing_is_promised_while_every_check_is_throttled() {
+    let mut page = calm_page();
+    page.throttling = vec![0, 1, 2];
+    page.pass(15);
+
+    assert_eq!((page.status().bookings, page.status().reports_quorum), (Bookings::Unknown, false));
+}
+
+#[test]
+fn a_node_of_which_only_a_limiter_is_heard_is_not_counted_on_and_not_asked_more_often() {
+    let mut page = calm_page();
+    page.throttling = vec![2];
+    page.pass(15);
+
+    assert_eq!((page.status().healthy(), page.status().without(1)), (2, None));
+    assert_eq!(page.status().nodes_where(|node| node.is_check_intercepted), [2]);
+    assert_eq!((page.status().bookings, page.status().pace), (Bookings::Yes, Pace::Calm));
+}
+
+#[test]
+fn a_lag_does_not_end_because_the_checks_of_its_node_are_throttled() {
+    let mut page = calm_page();
+    page.cluster.defects.push((2, Defect::Stuck));
+    page.pass(30);
+    page.throttling = vec![2];
+    page.pass(60);
+
+    assert_eq!(page.told(Key::Lagging(2)), (1, 0));
+    assert!(page.status().problem(Key::Lagging(2)).is_some());
+}
+
+#[test]
+fn a_node_of_which_only_a_firewall_is_heard_is_unreachable_if_the_gateways_say_so() {
+    let mut page = calm_page();
+    page.throttling = vec![2];
+    page.hear_of_record(Recorded { unreachable: [2].into(), ..Recorded::default() });
+    page.pass(10);
+
+    assert_eq!((page.status().advice[0].remedy, page.told(Key::Absent(2))), (Remedy::RepairLink, (1, 0)));
+}
+
+#[test]
+fn a_node_of_which_only_a_limiter_is_heard_is_down_while_its_peers_miss_it() {
+    let mut page = calm_page();
+    page.throttling = vec![2];
+    page.cluster.defects.push((2, Defect::Killed));
+    page.pass(30);
+    assert_eq!((&page.incidents[..], page.status().advice[0].remedy), (&[Key::Absent(2)][..], Remedy::Start));
+
+    page.cluster.defects.clear();
+    page.pass(10);
+    assert_eq!(page.status().problems, []);
+}
+
+#[test]
+fn a_node_that_is_cut_off_is_not_believed_that_the_majority_behind_a_limiter_is_down() {
+    let mut page = calm_page();
+    page.throttling = vec![1, 2];
+    for peer in [2, 1] {
+        page.cluster.defects.push((0, Defect::CannotReach(peer)));
+        page.pass(30);
+    }
+
+    assert_eq!((page.status().answering(), page.status().is_stopped()), (3, false));
+}
