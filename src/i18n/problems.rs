@@ -15,6 +15,9 @@ texts! {
         failing_bookings: Counted<1> =
             Counted { one: t("{0} échoue à des réservations"), many: t("{0} échouent à des réservations") },
             Counted { one: t("{0} fails bookings"), many: t("{0} fail bookings") };
+        failing_sign_ins: Counted<1> =
+            Counted { one: t("{0} échoue à connecter les utilisateurs"), many: t("{0} échouent à connecter les utilisateurs") },
+            Counted { one: t("{0} fails sign-ins"), many: t("{0} fail sign-ins") };
         failing_checks: Counted<1> =
             Counted { one: t("{0} échoue aux contrôles de santé"), many: t("{0} échouent aux contrôles de santé") },
             Counted { one: t("{0} fails health checks"), many: t("{0} fail health checks") };
@@ -104,6 +107,7 @@ texts! {
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_bookings = "des réservations échouent", "fails bookings";
+        row_failing_sign_ins = "les connexions aux comptes échouent", "fails sign-ins";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
         row_from_here = "injoignable d’ici", "unreachable from here";
         row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";
@@ -115,8 +119,10 @@ texts! {
         was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");
         was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
         was_failing_bookings: Template<1> = t("{0} échouait à des réservations"), t("{0} failed bookings");
+        was_failing_sign_ins: Template<1> = t("{0} échouait à connecter les utilisateurs"), t("{0} failed sign-ins");
         was_failing_checks: Template<1> = t("{0} échouait aux contrôles de santé"), t("{0} failed health checks");
         only_bookings = "seules les réservations", "only bookings";
+        only_sign_ins = "seules les connexions aux comptes", "only sign-ins";
         only_checks = "seuls les contrôles de santé", "only health checks";
         was_unstable: Template<1> = t("{0} était instable"), t("{0} was unstable");
         was_unreachable: Template<1> = t("{0} était injoignable"), t("{0} was unreachable");

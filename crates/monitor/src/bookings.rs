@@ -13,7 +13,7 @@ use failover::Timestamp;
 
 use crate::observation::finds_no_process;
 use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS};
-use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome};
+use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
@@ -81,7 +81,7 @@ pub struct Experience {
     pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
-    /// The nodes that fail travellers' reads, or bookings which others serve. A page also hears of those that fail a gateway's own
+    /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,
     /// Those of them whose bookings have failed through the observer itself. The others are blamed on the word of another gateway.
@@ -144,9 +144,16 @@ impl Ledger {
         self.suspects.insert(node, Suspect::inherited(at));
     }
 
-    /// Goes on blaming a node that failed travellers' reads then.
+    /// Goes on blaming a node that failed to load the departures or the seats then. The record does not say which.
     pub fn resume_failed_reads(&mut self, node: usize, at: Timestamp) {
-        self.reads.resume(node, at);
+        for read in Read::ALL {
+            self.reads.resume(node, Step::Load(read), at);
+        }
+    }
+
+    /// Goes on blaming a node that failed sign-ins then.
+    pub fn resume_failed_sign_ins(&mut self, node: usize, at: Timestamp) {
+        self.reads.resume(node, Step::SignIn, at);
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
@@ -179,10 +186,11 @@ impl Ledger {
             ReadOutcome::Failed | ReadOutcome::Unanswered => {}
         }
 
+        let Step::Load(kind) = read.kind else { return };
         if read.outcome.is_failure() {
-            self.shutout.fail(node, read, is_telling, now);
+            self.shutout.fail(node, kind, read, is_telling, now);
         } else {
-            self.shutout.serve(read.kind, now);
+            self.shutout.serve(kind, now);
         }
     }
 
@@ -276,13 +284,19 @@ impl Ledger {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
         let succeeded_at = self.succeeded_at;
-        let mut failing_nodes: BTreeMap<_, _> =
-            self.reads.nodes().map(|node| (node, Failing::CallsOfGateway)).collect();
+        let mut failing_nodes = BTreeMap::new();
+        let mut blame = |node: usize, failing: Failing| {
+            failing_nodes.entry(node).and_modify(|known| *known = Failing::CallsOfGateway).or_insert(failing);
+        };
+        for (node, step) in self.reads.problems() {
+            blame(node, if step == Step::SignIn { Failing::SignIns } else { Failing::CallsOfGateway });
+        }
+
         let mut unstable_nodes = BTreeMap::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(succeeded_at, now);
             if suspect.is_blamed() {
-                failing_nodes.entry(*node).or_insert(Failing::Bookings);
+                blame(*node, Failing::Bookings);
             } else if let Some(since) = suspect.recurs_since() {
                 unstable_nodes.insert(*node, since);
             }

@@ -26,7 +26,7 @@
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
 //! | `bookings::shutout` | when travellers do not get as far as an attempt |
-//! | `reads` | which nodes fail what a traveller has to load before booking |
+//! | `reads` | which nodes fail what a traveller has to do before booking |
 //! | `advice` | what to do about each problem, and in which order |
 //! | `notifier` | what an operator is told, and when |
 //! | `policy` | every time and threshold |
@@ -76,7 +76,7 @@ pub use policy::{
     USUAL_TEST_INTERVAL, outdated_after,
 };
 pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
-pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome};
+pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome, Step};
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test, text};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};

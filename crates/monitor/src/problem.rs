@@ -121,6 +121,8 @@ pub enum Failing {
     Calls,
     /// Only the attempts to book show the fault.
     Bookings,
+    /// Only travellers' sign-ins show it.
+    SignIns,
     /// It fails health checks, and serves the observer's other requests.
     Checks,
     /// It fails calls that a gateway makes or passes on, and serves the observer's own.

@@ -1,4 +1,4 @@
-//! The reads that precede a booking. A traveller who cannot load the seats makes no attempt to book that could fail.
+//! The requests that precede a booking. A traveller who cannot sign in or load the seats makes no attempt to book that could fail.
 
 use std::collections::BTreeMap;
 use std::ops::{Index, IndexMut};
@@ -25,6 +25,14 @@ impl Read {
             Self::Seats => "seats",
         }
     }
+}
+
+/// What a traveller does before booking. None of it changes anything, so a sign-in counts as a read too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Step {
+    /// Those who have signed in stay so, and can book however long it fails. So it is held only against nodes.
+    SignIn,
+    Load(Read),
 }
 
 /// A value for each kind of [`Read`].
@@ -78,7 +86,7 @@ impl ReadOutcome {
 /// A read that has ended at a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAttempt {
-    pub kind: Read,
+    pub kind: Step,
     /// Identifies who wants which list. It stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,
@@ -87,7 +95,7 @@ pub struct ReadAttempt {
 
 /// The reads that each node has failed since it last served one of their kind.
 #[derive(Debug, Default)]
-pub struct FailedReads(BTreeMap<(usize, Read), InARow>);
+pub struct FailedReads(BTreeMap<(usize, Step), InARow>);
 
 #[derive(Debug)]
 struct InARow {
@@ -98,30 +106,28 @@ struct InARow {
 }
 
 impl FailedReads {
-    pub fn fail(&mut self, node: usize, read: Read, outcome: ReadOutcome, now: Timestamp) {
-        let failures = self.0.entry((node, read)).or_insert(InARow { count: 0, unanswered: 0, first: now, last: now });
+    pub fn fail(&mut self, node: usize, step: Step, outcome: ReadOutcome, now: Timestamp) {
+        let failures = self.0.entry((node, step)).or_insert(InARow { count: 0, unanswered: 0, first: now, last: now });
         failures.count = failures.count.saturating_add(1);
         failures.unanswered = failures.unanswered.saturating_add(u32::from(outcome == ReadOutcome::Unanswered));
         failures.last = now;
     }
 
-    /// Continues the failures of an earlier run, whose record does not say of which kind they were.
-    pub fn resume(&mut self, node: usize, last: Timestamp) {
-        for read in Read::ALL {
-            let first = last.saturating_sub(FAILING_FOR);
-            self.0.insert((node, read), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last });
-        }
+    /// Continues the failures of an earlier run, of which the `last` has ended at this time.
+    pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
+        let first = last.saturating_sub(FAILING_FOR);
+        self.0.insert((node, step), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last });
     }
 
-    pub fn serve(&mut self, node: usize, read: Read) {
-        self.0.remove(&(node, read));
+    pub fn serve(&mut self, node: usize, step: Step) {
+        self.0.remove(&(node, step));
     }
 
     /// The other nodes may be no slower than this one, and only have been left sooner. What is a problem already stays one.
-    pub fn serve_late(&mut self, node: usize, read: Read) {
-        self.serve(node, read);
+    pub fn serve_late(&mut self, node: usize, step: Step) {
+        self.serve(node, step);
         self.0
-            .retain(|(_, kind), failures| *kind != read || failures.unanswered < failures.count || failures.is_long());
+            .retain(|(_, kind), failures| *kind != step || failures.unanswered < failures.count || failures.is_long());
     }
 
     /// Forgets the failures of each node that `begins_anew`, and old ones, because pages may not return to a node that has failed.
@@ -134,9 +140,9 @@ impl FailedReads {
         self.0.retain(|(node, _), failures| failures.is_long() || !is_explained(*node));
     }
 
-    /// Returns the nodes that have failed enough of them for a problem.
-    pub fn nodes(&self) -> impl Iterator<Item = usize> {
-        self.0.iter().filter(|(_, failures)| failures.is_long()).map(|((node, _), _)| *node)
+    /// Returns the nodes that have failed enough of them for a problem, each with the kind.
+    pub fn problems(&self) -> impl Iterator<Item = (usize, Step)> {
+        self.0.iter().filter(|(_, failures)| failures.is_long()).map(|(key, _)| *key)
     }
 }
 

@@ -5,7 +5,6 @@ use std::ops::{Not, Range};
 use monitor::ByRead;
 use serde::{Deserialize, Serialize};
 
-use crate::incident::ONLY_BOOKINGS;
 use crate::{Agreement, Impact, Incident, Kind, OPEN, Positions, Source, Timeline};
 
 pub const PATH: &str = "/status.json";
@@ -147,11 +146,6 @@ impl Entry {
             booked_after_ms: self.booked_after_ms,
             ..Incident::new(self.kind, subject, self.began)
         }
-    }
-
-    /// Returns whether its node has failed nothing but bookings.
-    pub(crate) fn is_of_bookings_alone(&self) -> bool {
-        self.cause.as_deref() == Some(ONLY_BOOKINGS)
     }
 
     pub fn span(&self) -> Range<u64> {

@@ -12,8 +12,11 @@ use crate::{Agreement, OPEN, Spans, Timeline};
 /// A browser and a gateway may date the same thing this far apart.
 pub(crate) const TOLERANCE_MS: u64 = 3_000;
 /// The causes of a node that fails only some kind of requests.
-pub(crate) const ONLY_BOOKINGS: &str = "only-bookings";
-pub(crate) const ONLY_CHECKS: &str = "only-health-checks";
+const ONLY: [(Failing, &str); 3] = [
+    (Failing::Bookings, "only-bookings"),
+    (Failing::SignIns, "only-sign-ins"),
+    (Failing::Checks, "only-health-checks"),
+];
 /// The cause of a node whose checks are answered with an error begins with this.
 pub(crate) const STATUS: &str = "status-";
 
@@ -336,11 +339,7 @@ impl Incident {
 
     /// Returns which requests its node has failed, as a page has to understand the record of a gateway; `None` for other kinds.
     pub fn failing(&self) -> Option<Failing> {
-        (self.kind == Kind::FailingCalls).then_some(match self.cause.as_deref() {
-            Some(ONLY_BOOKINGS) => Failing::Bookings,
-            Some(ONLY_CHECKS) => Failing::Checks,
-            _ => Failing::CallsOfGateway,
-        })
+        (self.kind == Kind::FailingCalls).then(|| failing_named(self.cause.as_deref()))
     }
 
     /// Returns what travellers could not load, if that is why nobody could book.
@@ -392,6 +391,14 @@ impl Incident {
         }
         (self.kind, subject)
     }
+}
+
+pub(crate) fn failing_named(cause: Option<&str>) -> Failing {
+    ONLY.into_iter().find(|(_, name)| Some(*name) == cause).map_or(Failing::CallsOfGateway, |(failing, _)| failing)
+}
+
+pub(crate) fn name_of(failing: Failing) -> Option<&'static str> {
+    ONLY.into_iter().find(|(known, _)| *known == failing).map(|(_, name)| name)
 }
 
 pub(crate) fn read_named(cause: &str) -> Option<Read> {

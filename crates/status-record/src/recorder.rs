@@ -11,7 +11,7 @@ use monitor::{
     Sight, Status,
 };
 
-use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
+use crate::incident::{Topic, name_of};
 use crate::recent::Recent;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{Agreement, End, Impact, Incident, Kind, Positions, Timeline, cause_of};
@@ -228,8 +228,7 @@ impl Recorder {
 
         let cause = match problem.recorded_as {
             Fault::Down(reason) => reason.map(cause_of),
-            Fault::FailingCalls(Failing::Bookings) => Some(ONLY_BOOKINGS.to_owned()),
-            Fault::FailingCalls(Failing::Checks) => Some(ONLY_CHECKS.to_owned()),
+            Fault::FailingCalls(failing) => name_of(failing).map(str::to_owned),
             Fault::FailingBookings { at: FailsAt::Read(read), .. } => Some(read.as_str().to_owned()),
             _ => None,
         };

@@ -2,9 +2,9 @@
 //! those that only travellers meet with, or that come and go.
 
 use failover::Timestamp;
-use monitor::{Ledger, Monitor};
+use monitor::{Failing, Ledger, Monitor};
 
-use crate::incident::read_named;
+use crate::incident::{failing_named, read_named};
 use crate::{Entry, Kind};
 
 /// After a longer pause, nothing is continued.
@@ -22,8 +22,11 @@ pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) ->
             },
             // The checks find it again, or it was the word of another gateway, which continues it by itself.
             (Kind::FailingCalls, _) if entry.probed => {}
-            (Kind::FailingCalls, &[node]) if entry.is_of_bookings_alone() => ledger.resume_blame(node, ended),
-            (Kind::FailingCalls, &[node]) => ledger.resume_failed_reads(node, ended),
+            (Kind::FailingCalls, &[node]) => match failing_named(entry.cause.as_deref()) {
+                Failing::Bookings => ledger.resume_blame(node, ended),
+                Failing::SignIns => ledger.resume_failed_sign_ins(node, ended),
+                _ => ledger.resume_failed_reads(node, ended),
+            },
             (Kind::Unstable, &[node]) => monitor.resume_relapses(node, ended),
             _ => {}
         }

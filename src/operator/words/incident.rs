@@ -63,6 +63,7 @@ pub(crate) fn matter(kind: Kind, is_open: bool, nodes: &str, count: usize) -> St
 pub(crate) fn what_failed(failing: Failing, nodes: &str) -> String {
     let form = match failing {
         Failing::Bookings => problems().was_failing_bookings,
+        Failing::SignIns => problems().was_failing_sign_ins,
         Failing::Checks => problems().was_failing_checks,
         Failing::Calls | Failing::CallsOfGateway => problems().was_failing,
     };

@@ -236,6 +236,7 @@ pub fn what_fails(failing: Failing) -> Counted<1> {
     match failing {
         Failing::Calls | Failing::CallsOfGateway => problems().failing,
         Failing::Bookings => problems().failing_bookings,
+        Failing::SignIns => problems().failing_sign_ins,
         Failing::Checks => problems().failing_checks,
     }
 }

@@ -65,9 +65,9 @@ impl Shutout {
         self.to_try = to_try;
     }
 
-    /// Takes a read that has failed. The error of a node that is not `telling` may only say that it lacks the route.
-    pub fn fail(&mut self, node: usize, read: ReadAttempt, is_telling: bool, now: Timestamp) {
-        let kind = &mut self.kinds[read.kind];
+    /// Takes a read of some `list` that has failed. The error of a node that is not `telling` may only say that it lacks the route.
+    pub fn fail(&mut self, node: usize, list: Read, read: ReadAttempt, is_telling: bool, now: Timestamp) {
+        let kind = &mut self.kinds[list];
         // One that hangs ends long after another node has served its traveller.
         if kind.served_at > Some(read.began) {
             return;

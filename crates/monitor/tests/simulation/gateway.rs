@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
     Account, Attempt, Attempts, ByRead, Ledger, Monitor, NodeFacts, Observation, Outcome, Read, ReadAttempt,
-    ReadOutcome, Reply, SILENT_FOR, Status,
+    ReadOutcome, Reply, SILENT_FOR, Status, Step,
 };
 use status_record::{Agreement, Entry, Incident, Kind, Moment, Positions, Recorder};
 
@@ -156,8 +156,18 @@ impl Gateway {
             Effect::Hang => ReadOutcome::Unanswered,
             Effect::Refuse | Effect::Fail => ReadOutcome::Failed,
         };
-        self.reads.push((began + effect.took(), node, ReadAttempt { kind, order: traveller, began, outcome }));
+        self.reads.push((
+            began + effect.took(),
+            node,
+            ReadAttempt { kind: Step::Load(kind), order: traveller, began, outcome },
+        ));
         effect
+    }
+
+    /// Passes on a sign-in that its node answers with an error.
+    pub fn fail_sign_in(&mut self, node: usize, began: Timestamp) {
+        let outcome = ReadOutcome::Failed;
+        self.reads.push((began, node, ReadAttempt { kind: Step::SignIn, order: began.as_millis(), began, outcome }));
     }
 
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.

@@ -1,6 +1,6 @@
 //! What a gateway concludes from the reads that precede a booking.
 
-use monitor::{Bookings, Experience, Failing, Ledger, Observation, Read, ReadAttempt, ReadOutcome};
+use monitor::{Bookings, Experience, Failing, Fault, Key, Ledger, Observation, Read, ReadAttempt, ReadOutcome, Step};
 
 use crate::cluster::Defect::{CannotReach, Killed};
 use crate::ledger::{blamed_after, second};
@@ -9,7 +9,12 @@ use crate::rules::after;
 
 /// Ends a read that one and the same traveller has begun in this second.
 fn count(ledger: &mut Ledger, page: &Page, at: u64, (node, kind, outcome): (usize, Read, ReadOutcome)) {
-    ledger.count_read(node, ReadAttempt { kind, order: 0, began: second(at), outcome }, page.status(), second(at));
+    ledger.count_read(
+        node,
+        ReadAttempt { kind: Step::Load(kind), order: 0, began: second(at), outcome },
+        page.status(),
+        second(at),
+    );
 }
 
 /// Regression test: "Everything is working" while no traveller could load the seats, and so none tried to book.
@@ -105,7 +110,7 @@ fn shuts_out(reads: &[(usize, Read, ReadOutcome)]) -> bool {
     let mut ledger = Ledger::default();
     for at in 1..30 {
         for &(node, kind, outcome) in reads {
-            let read = ReadAttempt { kind, order: at, began: second(at), outcome };
+            let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
             ledger.count_read(node, read, page.status(), second(at));
         }
         ledger.count(&[], page.status(), second(at));
@@ -137,4 +142,44 @@ fn what_failed_before_a_restart_of_the_gateway_is_over_when_that_kind_is_served(
 #[test]
 fn clients_that_leave_a_sound_node_untried_do_not_show_that_nobody_gets_the_seats() {
     assert!(!shuts_out(&[0, 1].map(|node| (node, Read::Seats, ReadOutcome::Failed))));
+}
+
+/// Regression test: "Everything is working" while nobody could sign in.
+#[test]
+fn nodes_that_fail_sign_ins_are_blamed_for_that_although_those_who_have_signed_in_can_book() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for at in 1..30 {
+        for node in 0..3 {
+            let failed = ReadAttempt { kind: Step::SignIn, order: at, began: second(at), outcome: ReadOutcome::Failed };
+            ledger.count_read(node, failed, page.status(), second(at));
+        }
+        count(&mut ledger, &page, at, (2, Read::Seats, ReadOutcome::Failed));
+        ledger.count(&[], page.status(), second(at));
+    }
+
+    let Experience { failing_nodes, failures, .. } = ledger.review(second(30));
+    assert_eq!(
+        Vec::from_iter(failing_nodes.into_values()),
+        [Failing::SignIns, Failing::SignIns, Failing::CallsOfGateway]
+    );
+    assert_eq!(failures, None);
+}
+
+#[test]
+fn a_node_goes_on_failing_sign_ins_over_a_restart_of_the_gateway_whatever_else_it_serves() {
+    let mut page = after(0, &[]);
+    for _ in 0..25 {
+        page.gateways[0].fail_sign_in(1, page.now);
+        page.pass(1);
+    }
+    page.gateways[0].restart(&page.cluster, page.now);
+    for read in Read::ALL {
+        page.gateways[0].read(&page.cluster, 1, read, 0, page.now);
+    }
+    page.pass(20);
+
+    let faults = Vec::from_iter(page.status().problems.iter().map(|problem| (problem.key, problem.fault)));
+    assert_eq!(faults, [(Key::FailingCalls(1), Fault::FailingCalls(Failing::SignIns))]);
+    assert_eq!((page.status().bookings, page.told(Key::FailingCalls(1))), (Bookings::Yes, (1, 0)));
 }

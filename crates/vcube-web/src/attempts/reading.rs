@@ -1,4 +1,4 @@
-//! Counts how the reads end that precede a booking.
+//! Counts how the sign-ins and the reads end that precede a booking.
 
 use std::hash::BuildHasher as _;
 use std::net::IpAddr;
@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
-use monitor::{Read, ReadAttempt, ReadOutcome};
+use monitor::{Read, ReadAttempt, ReadOutcome, Step};
 
 use super::{HASHER, MOST_KEPT, Tally, patience, time_limit};
 use crate::{clock, headers, locked};
@@ -17,7 +17,7 @@ use crate::{clock, headers, locked};
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
 pub struct Reading {
     tally: Arc<Mutex<Tally>>,
-    kind: Read,
+    kind: Step,
     /// See [`ReadAttempt::order`].
     order: u64,
     began: Instant,
@@ -40,21 +40,13 @@ impl Reading {
         tally: &Arc<Mutex<Tally>>,
         page_timeout: Duration,
     ) -> Option<Self> {
-        if head.method != Method::GET {
-            return None;
-        }
-
-        let list = call.strip_prefix("/api/integrated/vehicles")?.split('?').next()?;
-        let kind = match list {
-            "" => Read::Departures,
-            rest if rest.ends_with("/seats") => Read::Seats,
-            _ => return None,
-        };
+        let path = call.split('?').next()?;
+        let kind = step(&head.method, path)?;
         if locked(tally).reads.len() >= MOST_KEPT {
             return None;
         }
 
-        let order = HASHER.hash_one((client, head.headers.get(AUTHORIZATION), list));
+        let order = HASHER.hash_one((client, head.headers.get(AUTHORIZATION), path));
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
         Some(Self { tally: tally.clone(), kind, order, began, patience, due, waits_since: Some(began), outcome: None })
@@ -80,6 +72,17 @@ impl Reading {
         if matches!(part, Poll::Ready(Some(Err(_)))) {
             self.outcome = Some(ReadOutcome::Failed);
         }
+    }
+}
+
+fn step(method: &Method, path: &str) -> Option<Step> {
+    if method == Method::POST && path == "/api/auth/login" {
+        return Some(Step::SignIn);
+    }
+
+    match path.strip_prefix("/api/integrated/vehicles").filter(|_| method == Method::GET)? {
+        "" => Some(Step::Load(Read::Departures)),
+        rest => rest.ends_with("/seats").then_some(Step::Load(Read::Seats)),
     }
 }
 
@@ -116,7 +119,7 @@ mod tests {
     use crate::testing::{VISITOR, configuration, gateway, get, serve};
 
     impl Tally {
-        pub fn read_outcomes(&self) -> Vec<(Read, ReadOutcome)> {
+        pub fn read_outcomes(&self) -> Vec<(Step, ReadOutcome)> {
             self.reads.iter().map(|read| (read.kind, read.outcome)).collect()
         }
     }
@@ -147,12 +150,27 @@ mod tests {
         drop(late);
 
         let expected = [
-            (Read::Departures, ReadOutcome::Served),
-            (Read::Seats, ReadOutcome::Failed),
-            (Read::Departures, ReadOutcome::Failed),
-            (Read::Departures, ReadOutcome::Unanswered),
-            (Read::Departures, ReadOutcome::ServedLate),
+            (Step::Load(Read::Departures), ReadOutcome::Served),
+            (Step::Load(Read::Seats), ReadOutcome::Failed),
+            (Step::Load(Read::Departures), ReadOutcome::Failed),
+            (Step::Load(Read::Departures), ReadOutcome::Unanswered),
+            (Step::Load(Read::Departures), ReadOutcome::ServedLate),
         ];
+        assert_eq!(locked(&tally).read_outcomes(), expected);
+    }
+
+    /// Regression test: everything was said to work while nobody could sign in.
+    #[test]
+    fn a_sign_in_counts_unless_it_is_refused() {
+        let (tally, mut head) = (Arc::default(), get("/", &[]));
+        head.method = Method::POST;
+        for status in [200, 400, 401, 429, 500] {
+            let mut sign_in =
+                Reading::begin(&head, "/api/auth/login", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
+            sign_in.hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
+        }
+
+        let expected = [ReadOutcome::Served, ReadOutcome::Failed].map(|outcome| (Step::SignIn, outcome));
         assert_eq!(locked(&tally).read_outcomes(), expected);
     }
 
@@ -192,7 +210,7 @@ mod tests {
             let response = gateway.answer(target, get("/", &[]), Bytes::new(), VISITOR, None).await;
             let _ = axum::body::to_bytes(response.into_body(), usize::MAX).await;
 
-            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Read::Departures, outcome)]);
+            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Step::Load(Read::Departures), outcome)]);
         }
     }
 }

@@ -91,7 +91,7 @@ mod tests {
     use axum::body::Bytes;
     use axum::http::Request;
     use futures_util::FutureExt as _;
-    use monitor::{Read, ReadOutcome};
+    use monitor::{Read, ReadOutcome, Step};
     use tokio::sync::{Notify, oneshot};
     use tokio::time::timeout;
 
@@ -141,7 +141,7 @@ mod tests {
             }
 
             let _ended = gateway.nodes[0].following.lock().await;
-            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Read::Departures, outcome)]);
+            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Step::Load(Read::Departures), outcome)]);
         }
     }
 }

@@ -119,6 +119,7 @@ fn of_node(fault: Fault) -> Option<&'static str> {
         Fault::UnreachableLeader => "still leads, but cannot be reached",
         Fault::CutOff => NO_QUORUM,
         Fault::FailingCalls(Failing::Bookings) => "fails bookings",
+        Fault::FailingCalls(Failing::SignIns) => "fails sign-ins",
         Fault::FailingCalls(Failing::Checks) => "fails its health checks, but serves calls",
         Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => "fails calls",
         Fault::Lagging { .. } => "is lagging behind",

@@ -105,6 +105,7 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
         let lead = chart().lead.fill([text.cause]);
         facts.push(match incident.failing() {
             Some(Failing::Bookings) => problems().only_bookings.to_owned(),
+            Some(Failing::SignIns) => problems().only_sign_ins.to_owned(),
             Some(Failing::Checks) => problems().only_checks.to_owned(),
             // The usual words list what a browser cannot tell apart.
             _ if is_shared && cause == "network" => lead + record().no_connection,
@@ -261,6 +262,7 @@ mod tests {
                 "cause: connection failed (network, CORS or TLS)",
             ),
             (failing("only-bookings"), "only bookings"),
+            (failing("only-sign-ins"), "only sign-ins"),
             (failing("only-health-checks"), "only health checks"),
             (Incident { requests: Requests { failed: 3, ..Requests::default() }, ..shared() }, "3 requests unanswered"),
             (stop(), "none succeeded for 34 s"),
