@@ -12,6 +12,15 @@ texts! {
         failing: Counted<1> =
             Counted { one: t("{0} échoue aux requêtes"), many: t("{0} échouent aux requêtes") },
             Counted { one: t("{0} fails requests"), many: t("{0} fail requests") };
+        failing_from_here: Counted<1> =
+            Counted {
+                one: t("Les requêtes vers {0} échouent d’ici, mais une passerelle l’atteint"),
+                many: t("Les requêtes vers {0} échouent d’ici, mais une passerelle les atteint"),
+            },
+            Counted {
+                one: t("Requests to {0} fail from here, but a gateway reaches it"),
+                many: t("Requests to {0} fail from here, but a gateway reaches them"),
+            };
         failing_bookings: Counted<1> =
             Counted { one: t("{0} échoue à des réservations"), many: t("{0} échouent à des réservations") },
             Counted { one: t("{0} fails bookings"), many: t("{0} fail bookings") };
@@ -106,6 +115,7 @@ texts! {
         row_unreachable_leader = "injoignable, mais toujours leader", "unreachable, but still leads";
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";
+        row_failing_from_here = "les requêtes échouent d’ici", "requests from here fail";
         row_failing_bookings = "des réservations échouent", "fails bookings";
         row_failing_sign_ins = "les connexions aux comptes échouent", "fails sign-ins";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
@@ -118,9 +128,11 @@ texts! {
         /// Incidents and alerts that have ended.
         was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");
         was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
+        was_failing_from_here: Template<1> = t("Les requêtes vers {0} échouaient d’ici"), t("Requests to {0} failed from here");
         was_failing_bookings: Template<1> = t("{0} échouait à des réservations"), t("{0} failed bookings");
         was_failing_sign_ins: Template<1> = t("{0} échouait à connecter les utilisateurs"), t("{0} failed sign-ins");
         was_failing_checks: Template<1> = t("{0} échouait aux contrôles de santé"), t("{0} failed health checks");
+        only_from_here = "seulement depuis ce navigateur", "only from this browser";
         only_bookings = "seules les réservations", "only bookings";
         only_sign_ins = "seules les connexions aux comptes", "only sign-ins";
         only_checks = "seuls les contrôles de santé", "only health checks";

@@ -416,7 +416,7 @@ impl Evidence {
     }
 
     /// Returns whether the last request for its report was not served.
-    fn was_unserved(&self) -> bool {
+    pub fn was_unserved(&self) -> bool {
         self.was_asked && self.served.is_none()
     }
 

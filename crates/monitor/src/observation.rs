@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
-use crate::policy::{CHECKS_IN_A_ROW, SLOW_FROM};
+use crate::policy::{CHECKS_IN_A_ROW, GATEWAY_FINDS_WITHIN, SLOW_FROM};
 use crate::{Experience, Key, Member};
 
 #[derive(Clone, Debug)]
@@ -63,6 +63,13 @@ pub(crate) struct OnRecord {
     pub is_reached_elsewhere: bool,
     pub present_at: Option<Timestamp>,
     pub is_out_of_service: bool,
+}
+
+impl OnRecord {
+    /// Returns whether they have found nothing wrong, although they have had the time to find a fault that began `at` this time.
+    pub fn is_present_despite(self, at: Timestamp) -> bool {
+        self.present_at >= Some(at + GATEWAY_FINDS_WITHIN)
+    }
 }
 
 impl Recorded {

@@ -119,6 +119,8 @@ pub enum Fault {
 pub enum Failing {
     /// The observer's own, although it passes health checks.
     Calls,
+    /// A page's own, while a gateway makes the same requests and finds nothing wrong. So the way to the node is at fault.
+    CallsFromHere,
     /// Only the attempts to book show the fault.
     Bookings,
     /// Only travellers' sign-ins show it.

@@ -6,7 +6,7 @@ use failover::{Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{GATEWAY_FINDS_WITHIN, MOST_ASKED, RECURS_FROM};
+use crate::policy::{MOST_ASKED, RECURS_FROM};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded};
@@ -120,10 +120,24 @@ impl Tracks {
     /// Returns which requests a node fails, the observer's own or those of travellers.
     fn failing_calls(&self, node: usize, diagnosis: &Diagnosis<'_>) -> (Source, Finding) {
         match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
+            (Finding::Present(Fault::FailingCalls(Failing::Calls)), None)
+                if self.reports_to_gateway(node, diagnosis) =>
+            {
+                (Source::Own, Finding::Present(Fault::FailingCalls(Failing::CallsFromHere)))
+            }
             (own @ Finding::Present(_), failing) => (Source::Own, own.certain_if(failing.is_some())),
             (_, Some(failing)) => (self.source_of_experience(), Finding::Certain(Fault::FailingCalls(*failing))),
             (own, None) => (Source::Own, own),
         }
+    }
+
+    /// Returns whether a node that has long kept its report from this page gives it to a gateway. Gateways ask an older backend for
+    /// nothing but its health.
+    fn reports_to_gateway(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let Some(problem) = self.nodes[node].failing_calls.problem() else { return false };
+        let evidence = &diagnosis.evidence()[node];
+        let offers_reports = diagnosis.has_reports && evidence.claim(node).quorum.is_some();
+        offers_reports && evidence.was_unserved() && self.on_record(node).is_present_despite(problem.since)
     }
 
     /// A gateway sees what becomes of travellers' requests, and a page reads it.
@@ -206,7 +220,7 @@ impl Tracks {
         if on_record.is_unreachable {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: true }));
         }
-        if on_record.present_at >= Some(diagnosis.evidence()[node].contact_since() + GATEWAY_FINDS_WITHIN) {
+        if on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: false }));
         }
 
@@ -334,6 +348,7 @@ impl NodeTracks {
 
     /// Returns whether it serves the observer's own calls, whatever becomes of bookings and health checks there.
     pub fn serves_observer(&self) -> bool {
-        self.failing_calls.problem().is_none_or(|problem| problem.fault != Fault::FailingCalls(Failing::Calls))
+        let fault = self.failing_calls.problem().map(|problem| problem.fault);
+        !matches!(fault, Some(Fault::FailingCalls(Failing::Calls | Failing::CallsFromHere)))
     }
 }

@@ -12,7 +12,8 @@ use crate::{Agreement, OPEN, Spans, Timeline};
 /// A browser and a gateway may date the same thing this far apart.
 pub(crate) const TOLERANCE_MS: u64 = 3_000;
 /// The causes of a node that fails only some kind of requests.
-const ONLY: [(Failing, &str); 3] = [
+const ONLY: [(Failing, &str); 4] = [
+    (Failing::CallsFromHere, "only-from-here"),
     (Failing::Bookings, "only-bookings"),
     (Failing::SignIns, "only-sign-ins"),
     (Failing::Checks, "only-health-checks"),

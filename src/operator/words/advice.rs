@@ -60,6 +60,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
                 text.repair_links.fill([&nodes, &with_article(&status.cut_off_from(node))])
             }
             Some((_, fault)) if fault.is_unreachable() => text.repair_way.fill([&nodes]),
+            Some((_, Fault::FailingCalls(_))) => text.repair_way.fill([&nodes]),
             Some((_, Fault::FailingBookings { .. })) => text.repair_gateway.to_owned(),
             None if status.answering() == 0 => text.repair_own_gateway.to_owned(),
             None if count == 0 => text.repair_gateway.to_owned(),

@@ -62,6 +62,7 @@ pub(crate) fn matter(kind: Kind, is_open: bool, nodes: &str, count: usize) -> St
 /// Returns which requests `nodes` has failed.
 pub(crate) fn what_failed(failing: Failing, nodes: &str) -> String {
     let form = match failing {
+        Failing::CallsFromHere => problems().was_failing_from_here,
         Failing::Bookings => problems().was_failing_bookings,
         Failing::SignIns => problems().was_failing_sign_ins,
         Failing::Checks => problems().was_failing_checks,

@@ -75,6 +75,7 @@ fn describe(problem: &Problem, lasted: &dyn Fn(&Problem) -> String) -> String {
         Fault::UnreachableLeader => text.row_unreachable_leader.to_owned(),
         Fault::CutOff => maintenance().cut_off.to_owned(),
         Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => text.row_failing.to_owned(),
+        Fault::FailingCalls(Failing::CallsFromHere) => text.row_failing_from_here.to_owned(),
         Fault::FailingCalls(Failing::Bookings) => text.row_failing_bookings.to_owned(),
         Fault::FailingCalls(Failing::SignIns) => text.row_failing_sign_ins.to_owned(),
         Fault::FailingCalls(Failing::Checks) => text.row_failing_checks.to_owned(),

@@ -235,6 +235,7 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
 pub fn what_fails(failing: Failing) -> Counted<1> {
     match failing {
         Failing::Calls | Failing::CallsOfGateway => problems().failing,
+        Failing::CallsFromHere => problems().failing_from_here,
         Failing::Bookings => problems().failing_bookings,
         Failing::SignIns => problems().failing_sign_ins,
         Failing::Checks => problems().failing_checks,
@@ -461,6 +462,12 @@ mod tests {
             (Key::CutOff(1), Fault::CutOff, "Node 1 is cut off from the majority."),
             (Key::FailingCalls(1), Fault::FailingCalls(Failing::CallsOfGateway), "Node 1 fails requests."),
             (Key::FailingCalls(1), Fault::FailingCalls(Failing::Bookings), "Node 1 fails bookings."),
+            (Key::FailingCalls(1), Fault::FailingCalls(Failing::SignIns), "Node 1 fails sign-ins."),
+            (
+                Key::FailingCalls(1),
+                Fault::FailingCalls(Failing::CallsFromHere),
+                "Requests to node 1 fail from here, but a gateway reaches it.",
+            ),
             (Key::FailingCalls(1), Fault::FailingCalls(Failing::Checks), "Node 1 fails health checks."),
             (Key::Unstable(1), Fault::Unstable { occurrences: 3 }, "Node 1 is unstable."),
             (Key::Link(0, 2), Fault::LinkCut { is_one_way: false }, "The link between nodes 0 and 2 is cut."),

@@ -1,7 +1,7 @@
 //! What is said while the page's own connection may be at fault.
 
 use failover::{Duration, Timestamp};
-use monitor::{Contact, Key, NodeStatus, Sight};
+use monitor::{Contact, Failing, Fault, Key, NodeStatus, Recorded, Remedy, Sight};
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
 use crate::page::{Page, recorded};
@@ -118,5 +118,30 @@ fn a_slow_connection_of_the_page_raises_no_incident() {
             page.pass(10);
         }
         assert_eq!(page.incidents, [], "{:?}", page.lag_ms);
+    }
+}
+
+/// Regression test: the page used a spare gateway for one node, whose way passed only health checks, and blamed that node.
+#[test]
+fn the_way_is_blamed_for_the_failed_requests_of_a_page_if_a_gateway_gets_the_report_of_that_node() {
+    for (present, is_terse, failing, remedy) in [
+        (vec![0, 1, 2], false, Failing::CallsFromHere, Remedy::RepairLink),
+        (vec![0, 2], false, Failing::Calls, Remedy::ReadLog),
+        (vec![0, 1, 2], true, Failing::Calls, Remedy::ReadLog),
+    ] {
+        let mut cluster = Cluster::new(3);
+        cluster.is_terse = is_terse;
+        let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
+        page.pass(20);
+        page.cluster.defects.push((1, Defect::Erring));
+        page.pass(60);
+        page.hear_of_record(Recorded {
+            present: present.into_iter().collect(),
+            read_at: page.now,
+            ..Recorded::default()
+        });
+
+        let advice = &page.status().advice[0];
+        assert_eq!((advice.problems[0].fault, advice.remedy), (Fault::FailingCalls(failing), remedy));
     }
 }

@@ -121,7 +121,7 @@ fn of_node(fault: Fault) -> Option<&'static str> {
         Fault::FailingCalls(Failing::Bookings) => "fails bookings",
         Fault::FailingCalls(Failing::SignIns) => "fails sign-ins",
         Fault::FailingCalls(Failing::Checks) => "fails its health checks, but serves calls",
-        Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => "fails calls",
+        Fault::FailingCalls(Failing::Calls | Failing::CallsFromHere | Failing::CallsOfGateway) => "fails calls",
         Fault::Lagging { .. } => "is lagging behind",
         Fault::Unstable { .. } => "is unstable",
         Fault::Slow(_) => "is slow",

@@ -104,6 +104,7 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     if let Some(cause) = incident.cause.as_ref().filter(|_| incident.failing_read().is_none()) {
         let lead = chart().lead.fill([text.cause]);
         facts.push(match incident.failing() {
+            Some(Failing::CallsFromHere) => problems().only_from_here.to_owned(),
             Some(Failing::Bookings) => problems().only_bookings.to_owned(),
             Some(Failing::SignIns) => problems().only_sign_ins.to_owned(),
             Some(Failing::Checks) => problems().only_checks.to_owned(),
