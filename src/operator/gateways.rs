@@ -1,6 +1,7 @@
 //! What the gateways say: their records (`/status.json`), and what one of them has found out about the others
 //! (`/gateways.json`).
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -18,6 +19,8 @@ use crate::config::topology;
 
 /// The answers are displayed together, so a gateway that freezes delays the others once by this time.
 const ANSWER_WITHIN: Duration = Duration::from_secs(4);
+/// One that has missed that time is asked apart from the others, and so can be given longer.
+const LATE_ANSWER_WITHIN: Duration = Duration::from_secs(12);
 /// A check ends within this time after its response has begun.
 const RESPONSE_TAKES: Duration = Duration::from_millis(500);
 const EARLIER_PAGE_WITHIN: Duration = Duration::from_secs(15);
@@ -80,7 +83,7 @@ struct Record {
     exists: bool,
     /// It has last answered with something else than a record, which a proxy may do in its place.
     is_withheld: bool,
-    /// It has not answered the last request.
+    /// It has not answered the last request, or too late to be asked together with the others.
     is_missing: bool,
 }
 
@@ -186,15 +189,21 @@ impl Records {
 impl Record {
     async fn load_latest(&mut self, api: ApiService) {
         let asked_ms = browser_ms(api);
-        let answer = gateway_status(&self.origin, None, ANSWER_WITHIN).await;
+        let (asked, limit) = (api.now(), if self.is_missing { LATE_ANSWER_WITHIN } else { ANSWER_WITHIN });
+        let answer = gateway_status(&self.origin, None, limit).await;
+        self.take(answer, api.now().since(asked), asked_ms..=browser_ms(api));
+    }
+
+    /// Takes the answer to a request that `took` some time, `during` which the browser's clock showed these times.
+    fn take(&mut self, answer: StatusAnswer, took: Duration, during: RangeInclusive<u64>) {
         self.is_withheld = matches!(answer, StatusAnswer::Unsupported);
-        self.is_missing = matches!(answer, StatusAnswer::Silent);
+        self.is_missing = matches!(answer, StatusAnswer::Silent) || (self.is_missing && took > ANSWER_WITHIN / 2);
         match (answer, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
                 replica.get_or_insert_with(|| Replica::of_gateway(&self.origin)).take_latest(
                     *page,
-                    clock_ms.unwrap_or(asked_ms),
-                    asked_ms..=browser_ms(api),
+                    clock_ms.unwrap_or(*during.start()),
+                    during,
                 );
             }
             (_, Some(replica)) => replica.lose(),
@@ -358,6 +367,19 @@ mod tests {
         records.take(Records(vec![record("b", false)]));
         records.take(others);
         assert_eq!(origins(records.part(false)), ["a", "b", "c"]);
+    }
+
+    /// Regression test: the record of the good gateway took 4 s, and that of an isolated spare was believed.
+    #[test]
+    fn a_record_that_arrives_late_counts_and_is_loaded_apart_until_it_is_quick_again() {
+        let mut record =
+            Record { origin: "a".into(), replica: None, exists: true, is_withheld: false, is_missing: true };
+        let mut after = |seconds: u64| {
+            let answer = StatusAnswer::Page(Box::default(), Some(seconds));
+            record.take(answer, Duration::from_secs(seconds), 0..=seconds * 1_000);
+            (record.storage().is_some(), record.is_missing)
+        };
+        assert_eq!([after(6), after(3), after(1)], [(true, true), (true, true), (true, false)]);
     }
 
     #[test]

@@ -20,7 +20,7 @@ pub enum Task {
     Check(usize),
     /// A request for its report on its peers.
     Report(usize),
-    /// A request for the record of each gateway that has answered the last one.
+    /// A request for the record of each gateway that has answered the last one in time.
     Records,
     /// A request for the records of the other gateways, which may take until its timeout.
     MissingRecords,
