@@ -51,11 +51,14 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
     let unclaimed = listed.iter().filter(|id| !ids.contains(id) && !is_unlisted(id)).count();
     let can_tell = unlisted.is_some() && unclaimed >= nodes.len() - ids.len();
     let is_any_heard = nodes.iter().any(|node| node.heard_at.is_some());
+    // The record may have an id twice, if a machine has moved to the address of another.
+    let is_unique =
+        |id: &String| !ids.contains(&id) && recorded.iter().flatten().filter(|other| *other == id).count() == 1;
     let is_listed = |index: usize, node: &Health| match (&node.last_report.id, recorded.get(index)) {
         (Some(id), _) => listed.contains(id),
         _ if node.report().is_some() => false,
         _ if can_tell => true,
-        (None, Some(Some(id))) if is_any_heard => listed.contains(id) && !ids.contains(&id),
+        (None, Some(Some(id))) if is_any_heard => listed.contains(id) && is_unique(id),
         _ => node.is_in_maintenance && (unclaimed > 0 || !is_any_heard),
     };
     let is_marked = |node: &Health| is_believed(node) && node.last_report.is_marked;
@@ -148,5 +151,12 @@ mod tests {
         assert_eq!(in_cluster(&[up(0, json!([2])), never_seen(), planned()]), [false, false, true]);
         assert_eq!(in_cluster(&[never_seen(), never_seen(), planned()]), [false, false, true]);
         assert_eq!(in_cluster(&[up(0, json!([])), never_seen(), planned()]), [false; 3]);
+    }
+
+    #[test]
+    fn an_id_that_the_record_has_for_two_silent_nodes_puts_neither_into_maintenance() {
+        let nodes = [up(0, json!([1])), Health::after(&[None]), Health::after(&[None])];
+        let by_record = |ids: [&str; 3]| super::in_cluster(&nodes, &ids.map(|id| Some(id.to_owned())), Some(&[]));
+        assert_eq!([by_record(["0", "1", "2"]), by_record(["0", "1", "1"])], [[false, true, false], [false; 3]]);
     }
 }
