@@ -1,6 +1,7 @@
 //! The loop. At every tick of its timer, and whenever the failover learns something, it makes one [`step`](Driver::step): tell
 //! the monitor, publish its status, and do what the schedule asks for. Each answer is followed by another step.
 
+use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
@@ -274,19 +275,13 @@ impl Driver {
                 };
                 is_unsupported = reports::ask(self.operator, node, &tell).await.is_unsupported();
             }
-            Task::Records | Task::MissingRecords => {
-                let mut records = self.state.read_value().records.part(task == Task::MissingRecords);
-                records.load_latest(api).await;
-                still_current()?;
-                self.take_records(records);
-
-                if task == Task::Records && self.operator.focus.read().contains(&Focus::History) {
-                    let mut records = self.state.read_value().records.part(false);
-                    if records.load_earlier().await {
-                        still_current()?;
-                        self.take_records(records);
-                    }
-                }
+            Task::Records => {
+                let records = self.state.read_value().records.prompt();
+                self.load_records(records, list).await;
+            }
+            Task::MissingRecords => {
+                let missing = self.state.read_value().records.missing();
+                join_all(missing.into_iter().map(|record| self.load_records(record, list))).await;
             }
             Task::Gateways => {
                 let answer = gateways::ask_about_others(&self.operator.gateways.get()).await;
@@ -319,6 +314,20 @@ impl Driver {
 
     fn has_list(self, list: u32) -> bool {
         self.state.try_with_value(|state| state.list) == Some(list)
+    }
+
+    /// Loads the latest page of some records, and the earlier ones if the whole history is displayed.
+    async fn load_records(self, mut records: Records, list: u32) {
+        records.load_latest(self.operator.api).await;
+        if !self.has_list(list) {
+            return;
+        }
+        self.take_records(records.clone());
+
+        let wants_history = self.operator.focus.read().contains(&Focus::History);
+        if wants_history && records.load_earlier().await && self.has_list(list) {
+            self.take_records(records);
+        }
     }
 
     fn take_records(self, loaded: Records) {

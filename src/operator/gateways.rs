@@ -134,9 +134,14 @@ impl Records {
         self.0.iter().any(|record| record.is_missing)
     }
 
-    /// Returns a copy of the missing records, or else of the others, to be loaded and then [taken](Self::take) back.
-    pub fn part(&self, is_missing: bool) -> Self {
-        Self(self.0.iter().filter(|record| record.is_missing == is_missing).cloned().collect())
+    /// Returns a copy of the records that arrive in time, to be loaded and then [taken](Self::take) back.
+    pub fn prompt(&self) -> Self {
+        Self(self.0.iter().filter(|record| !record.is_missing).cloned().collect())
+    }
+
+    /// Returns such a copy of each other one. A gateway that is dead must not hold back one that is late.
+    pub fn missing(&self) -> Vec<Self> {
+        self.0.iter().filter(|record| record.is_missing).map(|record| Self(vec![record.clone()])).collect()
     }
 
     /// Takes a part that has been loaded.
@@ -361,12 +366,13 @@ mod tests {
         };
         let origins = |part: Records| Vec::from_iter(part.0.into_iter().map(|record| record.origin));
         let mut records = Records(vec![record("a", false), record("b", true), record("c", false)]);
-        let others = records.part(false);
-        assert_eq!([origins(others.clone()), origins(records.part(true))], [vec!["a", "c"], vec!["b"]]);
+        let others = records.prompt();
+        assert_eq!(origins(others.clone()), ["a", "c"]);
+        assert_eq!(Vec::from_iter(records.missing().into_iter().map(origins)), [["b"]]);
 
         records.take(Records(vec![record("b", false)]));
         records.take(others);
-        assert_eq!(origins(records.part(false)), ["a", "b", "c"]);
+        assert_eq!(origins(records.prompt()), ["a", "b", "c"]);
     }
 
     /// Regression test: the record of the good gateway took 4 s, and that of an isolated spare was believed.

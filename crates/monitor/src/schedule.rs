@@ -195,7 +195,10 @@ impl Schedule {
                     self.wants_round = true;
                 }
                 Focus::Reports => self.refresh(),
-                Focus::History => self.want(Task::Records),
+                Focus::History => {
+                    self.want(Task::Records);
+                    self.want(Task::MissingRecords);
+                }
             }
         }
     }
