@@ -37,7 +37,7 @@ pub struct Suspect {
     /// How many it has served since, and when the first of them.
     served: u32,
     served_since: Timestamp,
-    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
+    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts if that can be had.
     failed_at: Timestamp,
     /// When any attempt last failed there.
     tried_at: Timestamp,
@@ -101,7 +101,8 @@ impl Suspect {
             self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
         }
         self.tried_at = now;
-        if !self.is_known_to_fail() || !hears_all {
+        // One that has only adopted the verdict would keep it alive at the gateway that has found it.
+        if !self.is_known_to_fail() || (!hears_all && !self.is_hearsay()) {
             self.failed_at = now;
         }
     }
