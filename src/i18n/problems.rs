@@ -25,7 +25,7 @@ texts! {
             Counted { one: t("{0} échoue à des réservations"), many: t("{0} échouent à des réservations") },
             Counted { one: t("{0} fails bookings"), many: t("{0} fail bookings") };
         failing_sign_ins: Counted<1> =
-            Counted { one: t("{0} échoue à connecter les utilisateurs"), many: t("{0} échouent à connecter les utilisateurs") },
+            Counted { one: t("{0} ne parvient pas à authentifier les utilisateurs"), many: t("{0} ne parviennent pas à authentifier les utilisateurs") },
             Counted { one: t("{0} fails sign-ins"), many: t("{0} fail sign-ins") };
         failing_checks: Counted<1> =
             Counted { one: t("{0} échoue aux contrôles de santé"), many: t("{0} échouent aux contrôles de santé") },
@@ -117,7 +117,7 @@ texts! {
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_from_here = "les requêtes échouent d’ici", "requests from here fail";
         row_failing_bookings = "des réservations échouent", "fails bookings";
-        row_failing_sign_ins = "les connexions aux comptes échouent", "fails sign-ins";
+        row_failing_sign_ins = "l’authentification échoue", "fails sign-ins";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
         row_from_here = "injoignable d’ici", "unreachable from here";
         row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";
@@ -130,11 +130,11 @@ texts! {
         was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
         was_failing_from_here: Template<1> = t("Les requêtes vers {0} échouaient d’ici"), t("Requests to {0} failed from here");
         was_failing_bookings: Template<1> = t("{0} échouait à des réservations"), t("{0} failed bookings");
-        was_failing_sign_ins: Template<1> = t("{0} échouait à connecter les utilisateurs"), t("{0} failed sign-ins");
+        was_failing_sign_ins: Template<1> = t("{0} ne parvenait pas à authentifier les utilisateurs"), t("{0} failed sign-ins");
         was_failing_checks: Template<1> = t("{0} échouait aux contrôles de santé"), t("{0} failed health checks");
         only_from_here = "seulement depuis ce navigateur", "only from this browser";
         only_bookings = "seules les réservations", "only bookings";
-        only_sign_ins = "seules les connexions aux comptes", "only sign-ins";
+        only_sign_ins = "seule l’authentification", "only sign-ins";
         only_checks = "seuls les contrôles de santé", "only health checks";
         was_unstable: Template<1> = t("{0} était instable"), t("{0} was unstable");
         was_unreachable: Template<1> = t("{0} était injoignable"), t("{0} was unreachable");

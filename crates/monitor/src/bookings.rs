@@ -182,7 +182,7 @@ impl Ledger {
         match read.outcome {
             ReadOutcome::Served => self.reads.serve(node, read.kind),
             ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
-            outcome if is_telling => self.reads.fail(node, read.kind, outcome, now),
+            _ if is_telling => self.reads.fail(node, read, now),
             ReadOutcome::Failed | ReadOutcome::Unanswered => {}
         }
 
@@ -284,22 +284,20 @@ impl Ledger {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
         let succeeded_at = self.succeeded_at;
-        let mut failing_nodes = BTreeMap::new();
-        let mut blame = |node: usize, failing: Failing| {
-            failing_nodes.entry(node).and_modify(|known| *known = Failing::CallsOfGateway).or_insert(failing);
-        };
-        for (node, step) in self.reads.problems() {
-            blame(node, if step == Step::SignIn { Failing::SignIns } else { Failing::CallsOfGateway });
-        }
-
+        let mut failing_nodes: BTreeMap<_, _> =
+            self.reads.nodes(|step| step != Step::SignIn).map(|node| (node, Failing::CallsOfGateway)).collect();
         let mut unstable_nodes = BTreeMap::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(succeeded_at, now);
             if suspect.is_blamed() {
-                blame(*node, Failing::Bookings);
+                failing_nodes.entry(*node).or_insert(Failing::Bookings);
             } else if let Some(since) = suspect.recurs_since() {
                 unstable_nodes.insert(*node, since);
             }
+        }
+
+        for node in self.reads.nodes(|step| step == Step::SignIn) {
+            failing_nodes.entry(node).or_insert(Failing::SignIns);
         }
 
         self.review_verdicts(&were_blamed, now);

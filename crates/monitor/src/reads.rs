@@ -87,7 +87,7 @@ impl ReadOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAttempt {
     pub kind: Step,
-    /// Identifies who wants which list. It stays the same when a traveller tries again.
+    /// Identifies who wants which list, or which account. It stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,
     pub outcome: ReadOutcome,
@@ -103,20 +103,26 @@ struct InARow {
     unanswered: u32,
     first: Timestamp,
     last: Timestamp,
+    /// The order of all of them, while they may be one traveller's mistake.
+    sole_order: Option<u64>,
 }
 
 impl FailedReads {
-    pub fn fail(&mut self, node: usize, step: Step, outcome: ReadOutcome, now: Timestamp) {
-        let failures = self.0.entry((node, step)).or_insert(InARow { count: 0, unanswered: 0, first: now, last: now });
+    pub fn fail(&mut self, node: usize, read: ReadAttempt, now: Timestamp) {
+        // A backend may answer a wrong password with an error, or late on purpose.
+        let sole_order = (read.kind == Step::SignIn).then_some(read.order);
+        let new = InARow { count: 0, unanswered: 0, first: now, last: now, sole_order };
+        let failures = self.0.entry((node, read.kind)).or_insert(new);
+        failures.sole_order.take_if(|order| *order != read.order);
         failures.count = failures.count.saturating_add(1);
-        failures.unanswered = failures.unanswered.saturating_add(u32::from(outcome == ReadOutcome::Unanswered));
+        failures.unanswered = failures.unanswered.saturating_add(u32::from(read.outcome == ReadOutcome::Unanswered));
         failures.last = now;
     }
 
     /// Continues the failures of an earlier run, of which the `last` has ended at this time.
     pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
         let first = last.saturating_sub(FAILING_FOR);
-        self.0.insert((node, step), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last });
+        self.0.insert((node, step), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last, sole_order: None });
     }
 
     pub fn serve(&mut self, node: usize, step: Step) {
@@ -140,15 +146,16 @@ impl FailedReads {
         self.0.retain(|(node, _), failures| failures.is_long() || !is_explained(*node));
     }
 
-    /// Returns the nodes that have failed enough of them for a problem, each with the kind.
-    pub fn problems(&self) -> impl Iterator<Item = (usize, Step)> {
-        self.0.iter().filter(|(_, failures)| failures.is_long()).map(|(key, _)| *key)
+    /// Returns the nodes that have failed enough of them for a problem, at a step that `counts`.
+    pub fn nodes(&self, counts: impl Fn(Step) -> bool) -> impl Iterator<Item = usize> {
+        let long = self.0.iter().filter(move |((_, step), failures)| counts(*step) && failures.is_long());
+        long.map(|((node, _), _)| *node)
     }
 }
 
 impl InARow {
     fn is_long(&self) -> bool {
         let are_enough = self.count >= FAILING_ATTEMPTS || self.unanswered >= TELLING_ATTEMPTS;
-        are_enough && self.last.since(self.first) >= FAILING_FOR
+        are_enough && self.sole_order.is_none() && self.last.since(self.first) >= FAILING_FOR
     }
 }

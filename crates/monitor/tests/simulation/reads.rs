@@ -183,3 +183,14 @@ fn a_node_goes_on_failing_sign_ins_over_a_restart_of_the_gateway_whatever_else_i
     assert_eq!(faults, [(Key::FailingCalls(1), Fault::FailingCalls(Failing::SignIns))]);
     assert_eq!((page.status().bookings, page.told(Key::FailingCalls(1))), (Bookings::Yes, (1, 0)));
 }
+
+#[test]
+fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for at in 1..30 {
+        let failed = ReadAttempt { kind: Step::SignIn, order: 0, began: second(at), outcome: ReadOutcome::Unanswered };
+        ledger.count_read(0, failed, page.status(), second(at));
+    }
+    assert!(ledger.review(second(30)).failing_nodes.is_empty());
+}

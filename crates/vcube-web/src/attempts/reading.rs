@@ -10,6 +10,7 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
 use monitor::{Read, ReadAttempt, ReadOutcome, Step};
+use serde::Deserialize;
 
 use super::{HASHER, MOST_KEPT, Tally, patience, time_limit};
 use crate::{clock, headers, locked};
@@ -36,6 +37,7 @@ impl Reading {
     pub fn begin(
         head: &Parts,
         call: &str,
+        body: &[u8],
         client: IpAddr,
         tally: &Arc<Mutex<Tally>>,
         page_timeout: Duration,
@@ -46,7 +48,10 @@ impl Reading {
             return None;
         }
 
-        let order = HASHER.hash_one((client, head.headers.get(AUTHORIZATION), path));
+        let order = match kind {
+            Step::SignIn => HASHER.hash_one((client, account(body))),
+            Step::Load(_) => HASHER.hash_one((client, head.headers.get(AUTHORIZATION), path)),
+        };
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
         Some(Self { tally: tally.clone(), kind, order, began, patience, due, waits_since: Some(began), outcome: None })
@@ -84,6 +89,16 @@ fn step(method: &Method, path: &str) -> Option<Step> {
         "" => Some(Step::Load(Read::Departures)),
         rest => rest.ends_with("/seats").then_some(Step::Load(Read::Seats)),
     }
+}
+
+/// Returns the e-mail address in the body of a sign-in.
+fn account(body: &[u8]) -> Option<String> {
+    #[derive(Deserialize)]
+    struct SignIn {
+        email: String,
+    }
+
+    serde_json::from_slice(body).ok().map(|sign_in: SignIn| sign_in.email)
 }
 
 impl Drop for Reading {
@@ -131,6 +146,7 @@ mod tests {
             Reading::begin(
                 &get("/", &[]),
                 &format!("/api/integrated/vehicles{rest}"),
+                b"",
                 VISITOR.address,
                 &tally,
                 ANSWERS_WITHIN,
@@ -166,7 +182,7 @@ mod tests {
         head.method = Method::POST;
         for status in [200, 400, 401, 429, 500] {
             let mut sign_in =
-                Reading::begin(&head, "/api/auth/login", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
+                Reading::begin(&head, "/api/auth/login", b"", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
             sign_in.hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
         }
 
@@ -175,10 +191,25 @@ mod tests {
     }
 
     #[test]
+    fn sign_ins_to_one_account_are_of_one_order_whatever_their_passwords() {
+        let mut head = get("/", &[]);
+        head.method = Method::POST;
+        let order = |email: &str, password: &str| {
+            let body = serde_json::json!({ "email": email, "password": password }).to_string();
+            Reading::begin(&head, "/api/auth/login", body.as_bytes(), VISITOR.address, &Arc::default(), ANSWERS_WITHIN)
+                .unwrap()
+                .order
+        };
+
+        assert_eq!(order("a@example.test", "one"), order("a@example.test", "other"));
+        assert_ne!(order("a@example.test", "one"), order("b@example.test", "one"));
+    }
+
+    #[test]
     fn reads_are_of_one_order_if_one_client_asks_for_one_list_with_one_token() {
         let order = |rest: &str, client: [u8; 4], token| {
             let (head, call) = (get("/", &[("authorization", token)]), format!("/api/integrated/vehicles{rest}"));
-            Reading::begin(&head, &call, client.into(), &Arc::default(), ANSWERS_WITHIN).unwrap().order
+            Reading::begin(&head, &call, b"", client.into(), &Arc::default(), ANSWERS_WITHIN).unwrap().order
         };
 
         let first = order("/7/seats", [10, 0, 0, 1], "a");
