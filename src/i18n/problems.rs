@@ -14,8 +14,8 @@ texts! {
             Counted { one: t("{0} fails requests"), many: t("{0} fail requests") };
         failing_from_here: Counted<1> =
             Counted {
-                one: t("Les requêtes vers {0} échouent d’ici, mais une passerelle l’atteint"),
-                many: t("Les requêtes vers {0} échouent d’ici, mais une passerelle les atteint"),
+                one: t("Depuis ce navigateur, les requêtes vers {0} échouent, mais une passerelle l’atteint"),
+                many: t("Depuis ce navigateur, les requêtes vers {0} échouent, mais une passerelle les atteint"),
             },
             Counted {
                 one: t("Requests to {0} fail from here, but a gateway reaches it"),
@@ -115,7 +115,7 @@ texts! {
         row_unreachable_leader = "injoignable, mais toujours leader", "unreachable, but still leads";
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";
-        row_failing_from_here = "les requêtes échouent d’ici", "requests from here fail";
+        row_failing_from_here = "requêtes en échec depuis ce navigateur", "requests from here fail";
         row_failing_bookings = "des réservations échouent", "fails bookings";
         row_failing_sign_ins = "l’authentification échoue", "fails sign-ins";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
@@ -128,11 +128,11 @@ texts! {
         /// Incidents and alerts that have ended.
         was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");
         was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
-        was_failing_from_here: Template<1> = t("Les requêtes vers {0} échouaient d’ici"), t("Requests to {0} failed from here");
+        was_failing_from_here: Template<1> = t("Depuis ce navigateur, les requêtes vers {0} échouaient"), t("Requests to {0} failed from here");
         was_failing_bookings: Template<1> = t("{0} échouait à des réservations"), t("{0} failed bookings");
         was_failing_sign_ins: Template<1> = t("{0} ne parvenait pas à authentifier les utilisateurs"), t("{0} failed sign-ins");
         was_failing_checks: Template<1> = t("{0} échouait aux contrôles de santé"), t("{0} failed health checks");
-        only_from_here = "seulement depuis ce navigateur", "only from this browser";
+        only_from_here = "une passerelle n’a rien constaté", "a gateway found nothing wrong";
         only_bookings = "seules les réservations", "only bookings";
         only_sign_ins = "seule l’authentification", "only sign-ins";
         only_checks = "seuls les contrôles de santé", "only health checks";

@@ -6,9 +6,11 @@ use failover::{Duration, Timestamp};
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::lookout::Lookout;
-use crate::policy::{CONFIRMED_AFTER, DISPUTED_FOR, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES};
+use crate::policy::{
+    CONFIRMED_AFTER, DISPUTED_FOR, GATEWAY_FINDS_WITHIN, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, RECORD_ARRIVES_WITHIN,
+};
 use crate::tracks::Tracks;
-use crate::{Fault, Key, Problem};
+use crate::{Failing, Fault, Key, Problem};
 
 #[derive(Debug, Default)]
 pub struct Confirmation {
@@ -49,9 +51,18 @@ impl Confirmation {
         let least = if Some(problem.since) <= self.unanswered_at { DISPUTED_FOR } else { CONFIRMED_AFTER };
         match problem.key {
             Key::Absent(node) => needed_age_of_absence(node, problem.fault, diagnosis).max(least),
+            Key::FailingCalls(node) if may_fail_on_the_way(node, problem.fault, diagnosis) => {
+                GATEWAY_FINDS_WITHIN + RECORD_ARRIVES_WITHIN
+            }
             _ => least,
         }
     }
+}
+
+/// The gateways are about to show whether they get the report that a page does not, which has another remedy.
+fn may_fail_on_the_way(node: usize, fault: Fault, diagnosis: &Diagnosis<'_>) -> bool {
+    let is_in_question = diagnosis.withholds_report(node) && diagnosis.evidence()[node].is_well_on_record();
+    fault == Fault::FailingCalls(Failing::Calls) && is_in_question
 }
 
 fn needed_age_of_absence(node: usize, fault: Fault, diagnosis: &Diagnosis<'_>) -> Duration {

@@ -294,6 +294,11 @@ impl Evidence {
         self.on_record.is_watched
     }
 
+    /// Returns whether they have found nothing wrong with it lately.
+    pub fn is_well_on_record(&self) -> bool {
+        self.on_record.present_at.is_some()
+    }
+
     pub fn facts(&self) -> Option<&NodeFacts> {
         self.facts.as_ref()
     }

@@ -131,13 +131,12 @@ impl Tracks {
         }
     }
 
-    /// Returns whether a node that has long kept its report from this page gives it to a gateway. Gateways ask an older backend for
-    /// nothing but its health.
+    /// Returns whether a node that has long failed this page's requests gives its report to a gateway. Once the report arrives here
+    /// too, the page goes on avoiding the node for a while.
     fn reports_to_gateway(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
         let Some(problem) = self.nodes[node].failing_calls.problem() else { return false };
-        let evidence = &diagnosis.evidence()[node];
-        let offers_reports = diagnosis.has_reports && evidence.claim(node).quorum.is_some();
-        offers_reports && evidence.was_unserved() && self.on_record(node).is_present_despite(problem.since)
+        let is_known = problem.fault == Fault::FailingCalls(Failing::CallsFromHere);
+        (is_known || diagnosis.withholds_report(node)) && self.on_record(node).is_present_despite(problem.since)
     }
 
     /// A gateway sees what becomes of travellers' requests, and a page reads it.

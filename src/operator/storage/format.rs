@@ -168,11 +168,15 @@ pub(super) struct Row {
     pub incident: StoredIncident,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_found_begun: bool,
+    /// The cause of a node that has failed only some requests. The other field for that has the kind.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    failing: Option<String>,
 }
 
 impl Row {
     pub fn of(incident: &Incident) -> Self {
-        Self { incident: StoredIncident::of(incident), is_found_begun: incident.is_beginning_unseen }
+        let failing = incident.cause.clone().filter(|_| incident.kind == Kind::FailingCalls);
+        Self { incident: StoredIncident::of(incident), is_found_begun: incident.is_beginning_unseen, failing }
     }
 
     pub fn with_note(mut self, note: String) -> Self {
@@ -181,7 +185,8 @@ impl Row {
     }
 
     pub fn into_incident(self) -> Incident {
-        Incident { is_beginning_unseen: self.is_found_begun, ..self.incident.into_incident() }
+        let incident = self.incident.into_incident();
+        Incident { is_beginning_unseen: self.is_found_begun, cause: self.failing.or(incident.cause), ..incident }
     }
 }
 
@@ -316,5 +321,14 @@ mod tests {
             json!([all[0]["by"], all[0]["reason"], all[1]["booking_attempts_failed"]]),
             json!(["Alice", "fan", 7])
         );
+    }
+
+    #[test]
+    fn a_row_keeps_which_requests_a_node_has_failed_and_one_of_an_earlier_build_has_no_cause() {
+        let cause = Some("only-from-here".to_owned());
+        let incident = Incident { cause: cause.clone(), ..Incident::new(Kind::FailingCalls, vec!["a".into()], 1) };
+        let read = |stored: Value| Row::deserialize(stored).unwrap().into_incident().cause;
+
+        assert_eq!([json!(Row::of(&incident)), json!(StoredIncident::of(&incident))].map(read), [cause, None]);
     }
 }

@@ -1,7 +1,7 @@
 //! What is said while the page's own connection may be at fault.
 
 use failover::{Duration, Timestamp};
-use monitor::{Contact, Failing, Fault, Key, NodeStatus, Recorded, Remedy, Sight};
+use monitor::{Contact, Failing, Fault, Key, NodeStatus, Observation, Recorded, Remedy, Sight};
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
 use crate::page::{Page, recorded};
@@ -144,4 +144,17 @@ fn the_way_is_blamed_for_the_failed_requests_of_a_page_if_a_gateway_gets_the_rep
         let advice = &page.status().advice[0];
         assert_eq!((advice.problems[0].fault, advice.remedy), (Fault::FailingCalls(failing), remedy));
     }
+}
+
+#[test]
+fn the_alert_for_failed_requests_of_a_page_waits_for_the_word_of_the_gateways() {
+    let mut page = calm_page();
+    page.cluster.defects.push((1, Defect::Erring));
+    for _ in 0..15 {
+        let recorded = Recorded { present: [0, 1, 2].into(), read_at: page.now, ..Recorded::default() };
+        page.hear(vec![Observation::Recorded(Some(recorded))]);
+    }
+
+    let told = Vec::from_iter(page.alerts.iter().flat_map(|alert| &alert.began).map(|problem| problem.fault));
+    assert_eq!(told, [Fault::FailingCalls(Failing::CallsFromHere)]);
 }

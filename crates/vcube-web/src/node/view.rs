@@ -7,7 +7,7 @@ use failover::Timestamp;
 use monitor::{Listed, Observation, Reply};
 use serde_json::Value;
 
-use crate::clock;
+use crate::{clock, headers};
 
 pub const PATH: &str = "/api/cluster/view";
 
@@ -32,6 +32,8 @@ impl View {
         let reply = match &self.answer {
             None => Reply::Silent,
             Some(answer) if answer.status().is_server_error() => Reply::Failed,
+            // It is that of a proxy, which pages cannot use either.
+            Some(answer) if answer.status().is_success() && is_web_page(answer) => Reply::Failed,
             Some(answer) => match monitor::View::parse(answer.body()) {
                 Some(view) => Reply::Report(view.report(listed, self.answered)),
                 None => Reply::Unsupported,
@@ -40,6 +42,10 @@ impl View {
         let paused = self.answered.min(pause.end).since(self.asked.max(pause.start));
         Observation::Asked { node, took: self.answered.since(self.asked).saturating_sub(paused), reply }
     }
+}
+
+fn is_web_page(answer: &Response<Value>) -> bool {
+    answer.body().is_null() && headers::media_type(answer.headers()).eq_ignore_ascii_case("text/html")
 }
 
 #[cfg(test)]
@@ -71,6 +77,15 @@ mod tests {
         assert!(matches!(answered(404, Value::Null), Reply::Unsupported));
         assert!(matches!(reply(View::of_check(true, Timestamp::ZERO)), Reply::Unsupported));
         assert!(matches!(reply(View::of_check(false, Timestamp::ZERO)), Reply::Silent));
+    }
+
+    #[test]
+    fn a_web_page_in_place_of_a_view_fails_the_request_unless_it_is_a_refusal() {
+        let has_failed = [200, 404].map(|status| {
+            let page = Response::builder().status(status).header("content-type", "text/html").body(Value::Null);
+            matches!(reply(View::new(page.ok(), Timestamp::ZERO)), Reply::Failed)
+        });
+        assert_eq!(has_failed, [true, false]);
     }
 
     /// Regression test: a distant node was "unstable", because the gateway's machine kept pausing.
