@@ -86,8 +86,6 @@ fn lasted_until(end: u64, seen: &Spans, witnesses: &[Witness], watched: &Spans) 
 fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<Incident> {
     // The gateway with the best view misses the fewest nodes, for the shortest time.
     let best = accounts.iter().min_by_key(|one| (one.subject.len(), one.lasted_ms(OPEN)))?;
-    // Travellers may fail at one step first, and then at another.
-    let latest = accounts.iter().filter(|one| one.kind == Kind::FailingBookings).max_by_key(|one| one.span().end);
     let has_booked = accounts.iter().any(|one| one.impact == Impact::Continued && one.begins_about_with(&span));
     let failed = || accounts.iter().map(|one| one.failed_in(&span));
 
@@ -103,11 +101,25 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         failed_attempts: failed().flatten().fold(0, u32::saturating_add),
         has_uncounted_attempts: failed().any(|count| count.is_none()),
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
-        cause: latest.unwrap_or(best).cause.clone(),
+        cause: cause(best, accounts, ended.is_none()),
         is_refuted: false,
         timeline: None,
         reads: None,
         booked_after_ms: None,
         ..(*best).clone()
     })
+}
+
+fn cause(best: &Incident, accounts: &[&Incident], is_open: bool) -> Option<String> {
+    match best.kind {
+        // Travellers may fail at one step first, and then at another.
+        Kind::FailingBookings => accounts.iter().max_by_key(|one| one.span().end)?.cause.clone(),
+        // A node has failed only some kind of requests if all gateways say so. Of an incident that lasts, the present counts.
+        Kind::FailingCalls => {
+            let mut causes = accounts.iter().filter(|one| one.is_open() || !is_open).map(|one| &one.cause);
+            let first = causes.next()?;
+            first.clone().filter(|_| causes.all(|other| other == first))
+        }
+        _ => best.cause.clone(),
+    }
 }

@@ -89,6 +89,8 @@ struct Open {
     resumed: Option<u64>,
     /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
+    /// Of a node that fails calls: they have been of different kinds, so none is the cause of the whole.
+    has_changed_cause: bool,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
 }
@@ -355,6 +357,7 @@ impl Open {
         }
         if known.kind == Kind::FailingCalls {
             // Pages say by the cause which requests fail now.
+            self.has_changed_cause |= known.cause != new.cause;
             known.cause = new.cause;
         }
 
@@ -383,6 +386,7 @@ impl Open {
     }
 
     fn end(self, at: u64, end: Option<End>) -> Incident {
-        Incident { ended: Some(at.max(self.incident.began)), end, ..self.incident }
+        let cause = self.incident.cause.filter(|_| !self.has_changed_cause);
+        Incident { ended: Some(at.max(self.incident.began)), end, cause, ..self.incident }
     }
 }

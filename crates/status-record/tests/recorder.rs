@@ -416,3 +416,15 @@ fn an_incident_says_which_requests_its_node_fails_now_and_whether_travellers_hav
     });
     assert_eq!(seen, [(true, true), (true, true), (true, false), (true, false)]);
 }
+
+/// Regression test: an hour of failing reads was listed as "only sign-ins", because those were the last to be cleared.
+#[test]
+fn an_incident_that_has_ended_names_the_requests_only_if_they_were_the_same_all_along() {
+    for first in [Failing::SignIns, Failing::CallsOfGateway] {
+        let mut gateway = Gateway::new();
+        for (second, failing) in [(22, first), (23, Failing::SignIns)] {
+            gateway.at(second, &[problem(Key::FailingCalls(0), Fault::FailingCalls(failing), 20)], 0);
+        }
+        assert_eq!(gateway.at(30, &[], 0)[0].failing(), Some(first));
+    }
+}

@@ -378,3 +378,14 @@ fn what_only_one_gateway_finds_before_and_after_its_quick_restart_is_one_inciden
         assert_eq!(facts(&[&own, &other]).len(), count);
     }
 }
+
+#[test]
+fn a_node_has_failed_only_one_kind_of_request_if_all_gateways_that_have_seen_it_fail_say_so() {
+    let saying = |cause: &str| {
+        let mut record = page(&[(Watched, 1, NOW), (FailingCalls, 100, 200)], 0);
+        record.ended[0].cause = Some(cause.into());
+        of_page(record)
+    };
+    let cause = |other| history(&[&saying("only-sign-ins"), &saying(other)]).incidents.remove(0).cause;
+    assert_eq!(["only-sign-ins", "only-bookings"].map(cause), [Some("only-sign-ins".into()), None]);
+}
