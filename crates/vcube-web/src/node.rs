@@ -9,7 +9,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use axum::http::header::AGE;
 use axum::http::{HeaderMap, Response, StatusCode};
 use failover::{FailureReason, HealthReport, Timestamp};
 use monitor::{ANSWERS_WITHIN, Contact, NodeFacts};
@@ -20,7 +19,7 @@ use crate::attempts::Tally;
 use crate::check::{self, CHECK_EVERY, CHECK_TIMEOUT, Fault};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
-use crate::{clock, locked};
+use crate::{clock, headers, locked};
 pub use report::Report;
 use view::View;
 
@@ -226,8 +225,7 @@ pub fn reaches_any(healths: &[Health]) -> Option<bool> {
 
 /// Returns whether a cache has kept a report for so long that its node would seem to lag. Like a 429, it says nothing.
 fn is_old_copy(answer: &Response<Value>) -> bool {
-    let age = answer.headers().get(AGE).and_then(|age| age.to_str().ok()?.parse().ok());
-    answer.status().is_success() && age > Some(CHECK_TIMEOUT.as_secs())
+    answer.status().is_success() && headers::age_secs(answer.headers()) > CHECK_TIMEOUT.as_secs()
 }
 
 impl Health {
@@ -404,7 +402,7 @@ mod tests {
     fn an_old_report_from_a_cache_says_nothing_about_the_log() {
         for (age, index) in [("2", Some(7)), ("3", None)] {
             let mut health = Health::after(&[Some(json!({}))]);
-            let response = Response::builder().header(AGE, age).body(json!({ "lastApplied": 7 }));
+            let response = Response::builder().header("age", age).body(json!({ "lastApplied": 7 }));
             health.record(Ok(response.unwrap()), clock::now());
             assert_eq!(health.report().unwrap().raft.last_applied, index);
         }

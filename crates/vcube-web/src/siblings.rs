@@ -20,6 +20,7 @@
 mod bookings;
 pub mod builds;
 mod clocks;
+mod copies;
 mod lineup;
 mod sibling;
 

@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::REPORT_PATH;
 use super::bookings::Latest;
 use super::clocks::{Clocks, Heard};
+use super::copies::Copies;
 use super::lineup::{Agreement, Lineup};
 use crate::check::{self, Fault};
 use crate::configuration::NodeAddress;
@@ -25,6 +26,7 @@ pub struct Sibling {
     pub origin: String,
     pub upstream: Arc<Upstream>,
     known: Arc<Mutex<Known>>,
+    copies: Arc<Mutex<Copies>>,
     /// Locked during a check.
     checking: Arc<tokio::sync::Mutex<()>>,
 }
@@ -83,7 +85,7 @@ impl Sibling {
                 locked(&sibling.known).has_reported = false;
                 Self { upstream, ..sibling.clone() }
             }
-            None => Self { origin, upstream, known: Arc::default(), checking: Arc::default() },
+            None => Self { origin, upstream, known: Arc::default(), copies: Arc::default(), checking: Arc::default() },
         }
     }
 
@@ -142,9 +144,16 @@ impl Sibling {
     pub async fn check(self, own: Arc<Lineup>, addresses: Arc<[NodeAddress]>) {
         let Ok(_checking) = self.checking.try_lock() else { return };
         let began = clock::now();
-        let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new(), check::CHECK_TIMEOUT).await else {
+        // The query gets past most caches.
+        let path = format!("{REPORT_PATH}?at={}", clock::now_ms());
+        let Some(answer) = check::ask(&self.upstream, &path, HeaderMap::new(), check::CHECK_TIMEOUT).await else {
             return;
         };
+        if answer.as_ref().is_ok_and(|answer| locked(&self.copies).recognise(answer, &self.origin)) {
+            self.outdate_account();
+            locked(&self.known).reached.clear();
+            return;
+        }
 
         let before = self.finding();
         let body = answer.as_ref().map_or(&Value::Null, Response::body);
@@ -265,6 +274,8 @@ impl Finding {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::atomic::{AtomicU64, Ordering};
+
     use serde_json::json;
 
     use super::*;
@@ -437,10 +448,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_check_takes_the_bookings_and_the_clocks_that_another_gateway_reports_and_a_reload_keeps_them() {
+        static ANSWERS: AtomicU64 = AtomicU64::new(0);
         let own = gateway(&configuration("http://a", "")).lineup();
-        let bookings = Latest::with_failures(Some(0), 4);
-        let report = crate::siblings::report(&[], &own, Some(bookings), Some(Clocks::own(7)));
-        let settings = configuration("http://a", &serve(axum::Router::new().fallback(axum::Json(report))).await);
+        let report = async move || {
+            let clocks = Clocks::own(ANSWERS.fetch_add(1, Ordering::Relaxed));
+            axum::Json(crate::siblings::report(&[], &own, Some(Latest::with_failures(Some(0), 4)), Some(clocks)))
+        };
+        let settings = configuration("http://a", &serve(axum::Router::new().fallback(report)).await);
         let first = gateway(&settings);
 
         // The clocks in a late answer are not taken.
@@ -452,5 +466,24 @@ mod tests {
         let account = sibling.account(&[]);
         assert_eq!((account.succeeded_at.is_some(), account.failed_in_a_row), (true, 4));
         assert!(sibling.clocks().is_some());
+    }
+
+    /// Regression test: every copy was taken for a new booking, and "Everything is working" stood while all of them failed.
+    #[tokio::test]
+    async fn a_report_that_a_cache_repeats_tells_of_no_new_booking_and_reaches_no_node() {
+        let nodes = crate::testing::nodes("Paris=http://a");
+        nodes[0].hear(&[Some(json!({}))]);
+        let own = Arc::new(Lineup::of(&nodes, &["a".into()]));
+        let report = crate::siblings::report(&[], &own, Some(Latest::with_failures(Some(0), 0)), Some(Clocks::own(1)));
+        let sibling = Sibling::at(&serve(axum::Router::new().fallback(axum::Json(report))).await);
+
+        let mut heard = Vec::new();
+        for _ in 0..2 {
+            sibling.clone().check(own.clone(), Arc::default()).await;
+            let account = sibling.account(&nodes);
+            heard.push((account.succeeded_at, account.is_outdated, sibling.reaches(&nodes[0])));
+        }
+        assert!(heard[0].0.is_some());
+        assert_eq!(heard, [(heard[0].0, false, true), (heard[0].0, true, false)]);
     }
 }
