@@ -61,7 +61,7 @@ impl Confirmation {
 
 /// The gateways are about to show whether they get the report that a page does not, which has another remedy.
 fn may_fail_on_the_way(node: usize, fault: Fault, diagnosis: &Diagnosis<'_>) -> bool {
-    let is_in_question = diagnosis.withholds_report(node) && diagnosis.evidence()[node].is_well_on_record();
+    let is_in_question = diagnosis.withholds_report(node) && diagnosis.evidence()[node].reports_to_gateway();
     fault == Fault::FailingCalls(Failing::Calls) && is_in_question
 }
 

@@ -242,7 +242,7 @@ impl<'a> Diagnosis<'a> {
     /// Returns whether the request for a node's report fails, which the gateways make too. They ask an older backend for nothing but
     /// its health.
     pub fn withholds_report(&self, node: usize) -> bool {
-        self.has_reports && self.peers.claims[node].quorum.is_some() && self.nodes[node].was_unserved()
+        self.peers.claims[node].quorum.is_some() && self.nodes[node].was_unserved()
     }
 
     /// Returns how often requests to a node have begun to fail. If they have at every node, a page's own connection may be at fault.

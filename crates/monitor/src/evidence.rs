@@ -44,6 +44,8 @@ pub struct Evidence {
     dispute: Dispute,
     report: Option<(Timestamp, PeerReport)>,
     copies: Copies,
+    /// Since when it has answered the requests for its report without giving one.
+    unreported_since: Option<Timestamp>,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
     /// When one was last served late.
@@ -120,6 +122,11 @@ impl Evidence {
         }
         if !matches!(reply, Reply::Report(_)) {
             self.missed_at = Some(now);
+        }
+        match reply {
+            Reply::Report(_) => self.unreported_since = None,
+            Reply::Unsupported => self.unreported_since = self.unreported_since.or(Some(now)),
+            Reply::Failed | Reply::Silent => {}
         }
         self.was_asked = true;
         self.has_erred = matches!(reply, Reply::Failed);
@@ -294,9 +301,16 @@ impl Evidence {
         self.on_record.is_watched
     }
 
-    /// Returns whether they have found nothing wrong with it lately.
-    pub fn is_well_on_record(&self) -> bool {
-        self.on_record.present_at.is_some()
+    /// Returns whether one of them gets its report, and has found nothing wrong with it lately.
+    pub fn reports_to_gateway(&self) -> bool {
+        self.on_record.present_at.is_some() && !self.on_record.is_unreported
+    }
+
+    /// Returns whether a node that tells its majority has given no report for a while, as behind a firewall that forbids that
+    /// request. The observer would not notice if it failed all calls, or were slow.
+    pub fn is_unreported(&self, now: Timestamp) -> bool {
+        let has_lasted = self.unreported_since.is_some_and(|since| now.since(since) >= ANSWERS_WITHIN);
+        has_lasted && self.facts.is_some_and(|facts| facts.quorum.is_some())
     }
 
     pub fn facts(&self) -> Option<&NodeFacts> {

@@ -39,6 +39,8 @@ pub struct Recorded {
     pub reached_elsewhere: BTreeSet<usize>,
     /// The nodes that they watch, and whose absence they do not have.
     pub present: BTreeSet<usize>,
+    /// The nodes of which none of them gets a report.
+    pub unreported: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
@@ -62,6 +64,7 @@ pub(crate) struct OnRecord {
     pub is_unreachable: bool,
     pub is_reached_elsewhere: bool,
     pub present_at: Option<Timestamp>,
+    pub is_unreported: bool,
     pub is_out_of_service: bool,
 }
 
@@ -82,6 +85,7 @@ impl Recorded {
             is_unreachable,
             is_reached_elsewhere,
             present_at: self.present.contains(&node).then_some(self.read_at),
+            is_unreported: self.unreported.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

@@ -79,6 +79,8 @@ pub struct NodeStatus {
     pub lag: Option<u64>,
     /// A limiter, a firewall or a cache has answered its last health check, so the time of that is not the node's.
     pub is_check_intercepted: bool,
+    /// It should give a report, but the requests for that are refused.
+    pub is_unreported: bool,
     /// Whether another gateway reaches it, if the observer does not.
     pub elsewhere: Elsewhere,
     /// It is blamed for bookings that have failed through the observer itself.

@@ -136,7 +136,9 @@ impl Tracks {
     fn reports_to_gateway(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
         let Some(problem) = self.nodes[node].failing_calls.problem() else { return false };
         let is_known = problem.fault == Fault::FailingCalls(Failing::CallsFromHere);
-        (is_known || diagnosis.withholds_report(node)) && self.on_record(node).is_present_despite(problem.since)
+        let is_contrast =
+            (is_known || diagnosis.withholds_report(node)) && diagnosis.evidence()[node].reports_to_gateway();
+        is_contrast && self.on_record(node).is_present_despite(problem.since)
     }
 
     /// A gateway sees what becomes of travellers' requests, and a page reads it.

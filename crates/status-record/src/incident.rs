@@ -28,6 +28,8 @@ pub enum Kind {
     /// A gateway ran, and checked these nodes.
     Watched,
     Leader,
+    /// A gateway was refused the report of a node, and so could not tell whether that served calls.
+    Unreported,
     Stopped,
     FailingBookings,
     Down,
@@ -94,7 +96,7 @@ impl Kind {
 
     /// Returns whether it is listed for operators. The others only say what a gateway has watched.
     pub const fn is_listed(self) -> bool {
-        !matches!(self, Self::Watched | Self::Leader | Self::Unknown)
+        !matches!(self, Self::Watched | Self::Leader | Self::Unreported | Self::Unknown)
     }
 
     pub const fn is_of_bookings(self) -> bool {
@@ -260,8 +262,15 @@ impl Incident {
         has_lasted.then(|| Self::new(Kind::Gateway, vec![origin.to_owned()], began))
     }
 
-    /// Returns the leadership that a gateway sees among the nodes with these `keys`. That of an unlisted member names no node.
-    pub fn of_leader(status: &Status, keys: &[String], now_ms: u64) -> Option<Self> {
+    /// Returns what a gateway sees of the nodes with these `keys`. By that, the merge tells what it would have noticed.
+    pub fn of_sight(status: &Status, keys: &[String], now_ms: u64) -> Vec<Self> {
+        let unreported = keys.iter().zip(&status.nodes).filter(|(_, node)| node.is_unreported);
+        let unreported = unreported.map(|(key, _)| Self::new(Kind::Unreported, vec![key.clone()], now_ms));
+        Self::of_leader(status, keys, now_ms).into_iter().chain(unreported).collect()
+    }
+
+    /// The leadership of an unlisted member names no node.
+    fn of_leader(status: &Status, keys: &[String], now_ms: u64) -> Option<Self> {
         let subject = match status.leading() {
             Some(node) => vec![keys.get(node)?.clone()],
             None if status.unlisted > 0 && status.bookings == Bookings::Yes => Vec::new(),

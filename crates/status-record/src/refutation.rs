@@ -127,6 +127,9 @@ impl Witness {
         if kind.is_of_node() {
             silent.extend(self.knows_nothing_of(nodes));
         }
+        if matches!(kind, Kind::FailingCalls | Kind::Slow | Kind::Unstable) {
+            silent.extend(self.unreported.iter().filter(|one| one.subject == nodes).map(Incident::span));
+        }
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
             silent.extend(self.sees_no_more_than(missed));

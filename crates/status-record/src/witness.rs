@@ -32,6 +32,8 @@ pub(crate) struct Witness {
     pub attentive: Spans,
     /// When it has seen no leader, as far as its record is loaded. It may then have heard only a limiter, or no reports.
     pub leaderless: Spans,
+    /// Its entries of [`Kind::Unreported`].
+    pub unreported: Vec<Incident>,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
     pub attentive_now: Spans,
     /// Its runs that were too short to find every problem, or still are.
@@ -75,6 +77,7 @@ impl Witness {
         let attentive_now = times(&|run| has_looked(run) && run.is_open());
         let short_runs = times(&|run| !has_looked(run));
         let led: Spans = others.iter().filter(|one| one.kind == Kind::Leader).map(Incident::span).collect();
+        let unreported = others.iter().filter(|one| one.kind == Kind::Unreported).cloned().collect();
 
         let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
         for mut incident in others.into_iter().filter(|one| one.kind.is_listed()) {
@@ -95,6 +98,7 @@ impl Witness {
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
             attentive,
             leaderless: led.gaps(horizon.unwrap_or(0)..OPEN),
+            unreported,
             attentive_now,
             short_runs,
         };
@@ -142,6 +146,13 @@ impl Witness {
     pub fn missed_only_here(&self) -> BTreeSet<String> {
         let refuted = self.incidents.values().flatten().filter(|one| one.kind.is_of_node() && one.is_refuted);
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
+    }
+
+    /// Returns the nodes whose reports it is refused now.
+    pub fn unreported_now(&self) -> BTreeSet<String> {
+        failover::sort::collect(
+            self.unreported.iter().filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned(),
+        )
     }
 
     /// Returns the times between its runs.

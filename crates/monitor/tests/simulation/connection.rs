@@ -158,3 +158,21 @@ fn the_alert_for_failed_requests_of_a_page_waits_for_the_word_of_the_gateways() 
     let told = Vec::from_iter(page.alerts.iter().flat_map(|alert| &alert.began).map(|problem| problem.fault));
     assert_eq!(told, [Fault::FailingCalls(Failing::CallsFromHere)]);
 }
+
+/// Regression test: the proxy of the administrator's office passed only health checks, and all nodes "failed requests".
+#[test]
+fn the_way_is_blamed_for_all_nodes_together_except_those_whose_reports_no_gateway_gets() {
+    let mut page = calm_page();
+    page.cluster.defects.extend(page.cluster.nodes().map(|node| (node, Defect::Erring)));
+    page.pass(60);
+    page.hear_of_record(Recorded {
+        present: [0, 1, 2].into(),
+        unreported: [2].into(),
+        read_at: page.now,
+        ..Recorded::default()
+    });
+
+    let faults = [0, 1, 2].map(|node| page.status().problem(Key::FailingCalls(node)).map(|problem| problem.fault));
+    let expected = [Failing::CallsFromHere, Failing::CallsFromHere, Failing::Calls];
+    assert_eq!(faults, expected.map(|failing| Some(Fault::FailingCalls(failing))));
+}

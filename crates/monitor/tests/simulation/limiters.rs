@@ -1,8 +1,10 @@
 //! What is said while a limiter or a firewall answers in place of a node.
 
-use monitor::{Bookings, Key, Pace, Recorded, Remedy};
+use failover::{Duration, HealthReport, Timestamp};
+use monitor::{Bookings, Key, Monitor, NodeFacts, Observation, Pace, Recorded, Remedy, Reply};
 
 use crate::cluster::Defect;
+use crate::ledger::second;
 use crate::witnesses::calm_page;
 
 /// Regression test: the last log index before the first 429 was taken for the present one.
@@ -82,4 +84,17 @@ fn a_node_that_is_cut_off_is_not_believed_that_the_majority_behind_a_limiter_is_
     }
 
     assert_eq!((page.status().answering(), page.status().is_stopped()), (3, false));
+}
+
+#[test]
+fn a_node_that_tells_its_majority_is_unreported_when_its_report_has_been_refused_for_five_seconds() {
+    for (quorum, seconds, is_unreported) in [(Some(true), 5, false), (Some(true), 6, true), (None, 6, false)] {
+        let (mut monitor, mut facts) = (Monitor::new(1, Timestamp::ZERO), NodeFacts::default());
+        for now in (1..=seconds).map(second) {
+            facts.record_check(Ok(&HealthReport { quorum, ..HealthReport::default() }), now, now);
+            let refusal = Observation::Asked { node: 0, took: Duration::ZERO, reply: Reply::Unsupported };
+            monitor.handle([Observation::Node(0, facts), refusal], now);
+        }
+        assert_eq!(monitor.status().nodes[0].is_unreported, is_unreported);
+    }
 }

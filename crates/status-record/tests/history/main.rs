@@ -389,3 +389,14 @@ fn a_node_has_failed_only_one_kind_of_request_if_all_gateways_that_have_seen_it_
     let cause = |other| history(&[&saying("only-sign-ins"), &saying(other)]).incidents.remove(0).cause;
     assert_eq!(["only-sign-ins", "only-bookings"].map(cause), [Some("only-sign-ins".into()), None]);
 }
+
+/// Regression test: a node failed all calls, and the page blamed its own network, because a spare got 403 for every report.
+#[test]
+fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_fails_calls() {
+    let mut failing = page(&[(Watched, 1, NOW), (FailingCalls, 100, 200)], 0);
+    failing.ended[0].probed = true;
+    let (failing, refused) = (of_page(failing), gateway(&[(Watched, 1, NOW), (Unreported, 50, NOW)]));
+
+    assert_eq!(facts(&[&failing, &refused]), [(FailingCalls, 100, 200)]);
+    assert_eq!([history(&[&failing, &refused]), history(&[&refused])].map(|one| one.unreported.len()), [0, 1]);
+}
