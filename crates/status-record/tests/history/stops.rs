@@ -488,3 +488,10 @@ fn one_booking_does_not_disprove_the_loss_of_nodes_whose_proxies_answer_with_an_
     let down = |node| Entry { nodes: vec![node], cause: cause.clone(), ..earlier((Down, 100, 160), 0, true) };
     assert_eq!(facts(&[&record("a", &[down(0), down(1), down(2)], None)]).len(), 3);
 }
+
+/// Regression test: a voter froze again and again, and the stops left the list, because bookings had succeeded in its short returns.
+#[test]
+fn the_bookings_in_a_stop_do_not_disprove_it_if_a_node_that_knows_the_leader_has_answered_all_along() {
+    let stop = Entry { nodes: vec![1, 2], ..entry((Stopped, 100, 140), 1, [110, 120, 130]) };
+    assert_eq!(facts(&[&record("a", &[stop], None)]), [(Stopped, 100, 140)]);
+}
