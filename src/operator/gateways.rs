@@ -175,7 +175,7 @@ impl Records {
             self.0.iter().partition(|record| dissenting.contains(&record.origin));
         let of_others: Vec<Replica> =
             others.iter().flat_map(|record| &record.replica).map(Replica::only_failing_bookings).collect();
-        let replicas: Vec<&Replica> = agreeing.iter().flat_map(|record| &record.replica).chain(&of_others).collect();
+        let replicas = Replica::distinct(agreeing.iter().flat_map(|record| &record.replica).chain(&of_others));
         let machines = Machines {
             ids: &topology::behind_gateway(),
             keys: &topology::gateway_keys(),

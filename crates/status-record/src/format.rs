@@ -20,6 +20,9 @@ pub struct Page {
     pub format: u32,
     /// Pages with different values do not belong together: the gateway was restarted, or has other nodes.
     pub edition: u64,
+    /// Tells this gateway from the others, whatever address leads to it. Earlier versions do not say.
+    #[serde(default)]
+    pub process: Option<u32>,
     /// The key of the node at each position, as in `config.json`. Earlier versions have none.
     #[serde(default)]
     pub keys: Vec<String>,

@@ -101,6 +101,21 @@ impl Replica {
         Self { origin: self.origin.clone(), page, ..*self }
     }
 
+    /// Returns one replica of each record, the newest if it has been lost. The address of a dead gateway may have moved to another.
+    pub fn distinct<'a>(all: impl IntoIterator<Item = &'a Self>) -> Vec<&'a Self> {
+        let mut distinct: Vec<&Self> = Vec::new();
+        for replica in all {
+            let is_same =
+                |known: &&mut &Self| known.page.process.is_some() && known.page.process == replica.page.process;
+            match distinct.iter_mut().find(is_same) {
+                Some(known) if known.is_lost && replica.heard_ms > known.heard_ms => *known = replica,
+                Some(_) => {}
+                None => distinct.push(replica),
+            }
+        }
+        distinct
+    }
+
     pub const fn is_lost(&self) -> bool {
         self.is_lost
     }

@@ -32,7 +32,7 @@ use crate::configuration::{Configuration, NodeAddress};
 use crate::node::Node;
 use crate::upstream::{Connector, Upstream};
 pub use bookings::Latest;
-pub use clocks::Clocks;
+pub use clocks::{Clocks, PROCESS};
 pub use lineup::{Agreement, Lineup};
 pub use sibling::{Finding, Sibling, State};
 

@@ -114,3 +114,15 @@ fn a_gateway_reaches_no_node_while_it_answers_and_says_so() {
     let all = [saying(Some(false)), saying(Some(true)), saying(None), lost];
     assert_eq!(all.map(|one| one.reaches_no_node()), [true, false, false, false]);
 }
+
+/// Regression test: the address of a dead gateway had moved to the other one, and every failed attempt was counted twice.
+#[test]
+fn a_record_that_two_addresses_lead_to_counts_once() {
+    let of = |process| of_page(Page { process, ..Page::default() });
+    let mut lost = Replica::default();
+    load(&mut lost, of(Some(1)).page().clone(), NOW - 10, 0);
+    lost.lose();
+
+    let all = [lost, of(Some(1)), of(Some(2)), of(Some(2)), of(None), of(None)];
+    assert_eq!(Replica::distinct(&all), [&all[1], &all[2], &all[4], &all[5]]);
+}

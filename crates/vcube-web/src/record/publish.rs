@@ -14,7 +14,7 @@ use super::content::{Content, MINUTE_MS};
 use crate::failure::Failure;
 use crate::gateway::compression;
 use crate::observer::Observer;
-use crate::{clock, headers, locked};
+use crate::{clock, headers, locked, siblings};
 
 /// The number of ended entries on the page that `/admin` polls, and on each earlier one.
 const LATEST: usize = 30;
@@ -65,7 +65,9 @@ fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     }
 
     let (before, count) = number("before")?.map_or((u64::MAX, LATEST), |before| (before, EARLIER));
-    let page = Page { ids, bookings, reaches_node, last_booking_anywhere, ..locked(&content).page(before, count) };
+    let process = Some(*siblings::PROCESS);
+    let page =
+        Page { process, ids, bookings, reaches_node, last_booking_anywhere, ..locked(&content).page(before, count) };
     Ok(serde_json::to_string(&page).unwrap_or_default())
 }
 

@@ -18,7 +18,7 @@ const ANSWERED_WITHIN: Duration = Duration::from_secs(1);
 const VALID_FOR: Duration = Duration::from_secs(5);
 
 /// Tells this process from the others. A gateway is among its own siblings, and one may have several addresses.
-static PROCESS: LazyLock<u32> = LazyLock::new(|| RandomState::new().hash_one(()) as u32);
+pub static PROCESS: LazyLock<u32> = LazyLock::new(|| RandomState::new().hash_one(()) as u32);
 
 /// The part of `/gateways.json`.
 #[derive(Clone, Copy, Deserialize, Serialize)]
