@@ -7,7 +7,7 @@ use std::ops::Range;
 use crate::incident::{STATUS, STOPS, TOLERANCE_MS, Topic};
 use crate::recorder::STOP_CLEARS_WITHIN_MS;
 use crate::successes::Successes;
-use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into, widened};
+use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into};
 use crate::{Impact, Incident, Kind, Spans};
 
 /// Bookings may succeed for this long before the checks show that an outage is over.
@@ -29,14 +29,11 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
 /// Returns the parts of a stop in which bookings have not paused for long; none if they have succeeded only around its ends.
 fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
     let Some(timeline) = &stop.timeline else { return Spans::default() };
-    if stop.failed_attempts > 0 && rests_on_word_of_nodes(stop, own) {
-        return Spans::default();
-    }
     let booked = Successes::during(stop, own, all).proven_bookings();
 
     let until = stop.span().end.min(own.heard_at);
     let inner = stop.began.saturating_add(TOLERANCE_MS)..until.saturating_sub(OUTAGE_CLEARS_WITHIN_MS);
-    if inner.is_empty() || !booked.overlaps(inner) {
+    if inner.is_empty() || !booked.overlaps(inner.clone()) || has_seen_node_return(stop, &inner, own) {
         return Spans::default();
     }
 
@@ -47,12 +44,14 @@ fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
     booked.gaps(stop.span()).iter().filter(is_outage).collect::<Spans>().gaps(stop.span())
 }
 
-/// Returns whether a gateway has lost some nodes and still heard others, of a backend that tells who leads. Bookings in such a stop
-/// only show that the majority has returned for a moment.
-fn rests_on_word_of_nodes(stop: &Incident, own: &Witness) -> bool {
+/// Returns whether a gateway has gone on hearing some nodes in a stop, and has seen another return for a moment. That explains the
+/// bookings, so they do not show that its checks were wrong.
+fn has_seen_node_return(stop: &Incident, inner: &Range<u64>, own: &Witness) -> bool {
     let mut runs = own.runs.iter().filter(|run| run.span.contains(&stop.began));
     let has_heard_node = runs.any(|run| run.nodes.iter().any(|node| !stop.subject.contains(node)));
-    has_heard_node && !stop.subject.is_empty() && !own.leaderless.covers(widened(stop.began..stop.began))
+    let has_returned =
+        |node: &String| own.times_of(&(Kind::Down, vec![node.clone()])).any(|loss| inner.contains(&loss.end));
+    has_heard_node && stop.subject.iter().any(has_returned)
 }
 
 /// Returns when the nodes that a gateway has lost together were not all down: in the `disproved` parts of its stops, and while it

@@ -491,7 +491,9 @@ fn one_booking_does_not_disprove_the_loss_of_nodes_whose_proxies_answer_with_an_
 
 /// Regression test: a voter froze again and again, and the stops left the list, because bookings had succeeded in its short returns.
 #[test]
-fn the_bookings_in_a_stop_do_not_disprove_it_if_a_node_that_knows_the_leader_has_answered_all_along() {
+fn the_bookings_in_a_stop_do_not_disprove_it_if_a_missing_node_has_returned_for_a_moment() {
     let stop = Entry { nodes: vec![1, 2], ..entry((Stopped, 100, 140), 1, [110, 120, 130]) };
-    assert_eq!(facts(&[&record("a", &[stop], None)]), [(Stopped, 100, 140)]);
+    let losses =
+        [100, 111, 121, 131].map(|began| Entry { nodes: vec![1], ..earlier((Down, began, began + 9), 0, false) });
+    assert_eq!(facts(&[&record("a", &[&losses[..], &[stop]].concat(), None)])[0], (Stopped, 100, 140));
 }
