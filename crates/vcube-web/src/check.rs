@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::http::header::ACCEPT;
+use axum::http::header::{ACCEPT, AGE};
 use axum::http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
 use failover::FailureReason;
 use http_body_util::{BodyExt as _, Full, Limited};
@@ -57,6 +57,13 @@ pub async fn ask(
         Err(Failure::Silent) => Some(Err(Fault::of_silence(limit))),
         Err(_) => None,
     }
+}
+
+/// Returns whether a cache has kept an answer for so long that it says nothing about the present. Some proxies give a fresh one
+/// an age of a second.
+pub fn is_old_copy(answer: &Response<Value>) -> bool {
+    let age = answer.headers().get(AGE).and_then(|age| age.to_str().ok()?.parse().ok());
+    answer.status().is_success() && age > Some(CHECK_TIMEOUT.as_secs())
 }
 
 impl Fault {

@@ -1,8 +1,8 @@
 //! Which headers are passed on between a client and a node.
 
 use axum::http::header::{
-    ACCEPT_ENCODING, AGE, CACHE_CONTROL, CONNECTION, CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, COOKIE,
-    ORIGIN, TRANSFER_ENCODING, VIA, X_CONTENT_TYPE_OPTIONS,
+    ACCEPT_ENCODING, CACHE_CONTROL, CONNECTION, CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, COOKIE, ORIGIN,
+    TRANSFER_ENCODING, VIA, X_CONTENT_TYPE_OPTIONS,
 };
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Version};
@@ -83,11 +83,6 @@ pub fn is_origin_of(origin: &HeaderValue, host: &str) -> bool {
 
 pub fn is_event_stream(headers: &HeaderMap) -> bool {
     media_type(headers).eq_ignore_ascii_case("text/event-stream")
-}
-
-/// Returns for how long a cache has kept a response; zero if it does not say.
-pub fn age_secs(headers: &HeaderMap) -> u64 {
-    headers.get(AGE).and_then(|age| age.to_str().ok()?.parse().ok()).unwrap_or(0)
 }
 
 /// Returns the type of a message without its parameters; empty if it has none.

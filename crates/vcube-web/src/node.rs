@@ -19,7 +19,7 @@ use crate::attempts::Tally;
 use crate::check::{self, CHECK_EVERY, CHECK_TIMEOUT, Fault};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
-use crate::{clock, headers, locked};
+use crate::{clock, locked};
 pub use report::Report;
 use view::View;
 
@@ -223,11 +223,6 @@ pub fn reaches_any(healths: &[Health]) -> Option<bool> {
     (is_any_reached || are_checked).then_some(is_any_reached)
 }
 
-/// Returns whether a cache has kept a report for so long that its node would seem to lag. Like a 429, it says nothing.
-fn is_old_copy(answer: &Response<Value>) -> bool {
-    answer.status().is_success() && headers::age_secs(answer.headers()) > CHECK_TIMEOUT.as_secs()
-}
-
 impl Health {
     /// Returns whether the node answers, with or without a quorum.
     pub fn answers(&self) -> bool {
@@ -252,7 +247,7 @@ impl Health {
             .as_ref()
             .is_ok_and(|answer| matches!(answer.status().as_u16(), 500 | 503) && answer.body().is_object());
         let is_throttled = answer.as_ref().is_ok_and(|answer| {
-            answer.status() == StatusCode::TOO_MANY_REQUESTS || (self.heard_at.is_some() && is_old_copy(answer))
+            answer.status() == StatusCode::TOO_MANY_REQUESTS || (self.heard_at.is_some() && check::is_old_copy(answer))
         });
         let result = answer.and_then(Report::read);
         match &result {

@@ -4,7 +4,7 @@
 use axum::http::Response;
 use serde_json::Value;
 
-use crate::headers;
+use crate::check;
 
 #[derive(Default)]
 pub struct Copies {
@@ -18,7 +18,7 @@ impl Copies {
     pub fn recognise(&mut self, answer: &Response<Value>, origin: &str) -> bool {
         let clocks = &answer.body()["clocks"];
         let has_same_clocks = std::mem::replace(&mut self.clocks, clocks.clone()) == *clocks && !clocks.is_null();
-        let is_copy = answer.status().is_success() && (has_same_clocks || headers::age_secs(answer.headers()) > 0);
+        let is_copy = has_same_clocks || check::is_old_copy(answer);
 
         if is_copy && !std::mem::replace(&mut self.has_warned, true) {
             tracing::warn!(
@@ -36,9 +36,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_is_a_copy_if_it_has_an_age_or_its_clocks_stand_still() {
+    fn an_answer_is_a_copy_if_it_is_old_or_its_clocks_stand_still() {
         let mut copies = Copies::default();
-        let answers = [(Some(1), 0), (Some(1), 0), (Some(2), 0), (Some(3), 1), (None, 0), (None, 0)];
+        let answers = [(Some(1), 0), (Some(1), 0), (Some(2), 2), (Some(3), 3), (None, 0), (None, 0)];
         let are_copies = answers.map(|(clocks, age): (Option<u8>, u16)| {
             let answer = Response::builder().header("age", age).body(json!({ "clocks": clocks })).unwrap();
             copies.recognise(&answer, "http://b")
