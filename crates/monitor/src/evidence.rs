@@ -44,7 +44,7 @@ pub struct Evidence {
     dispute: Dispute,
     report: Option<(Timestamp, PeerReport)>,
     copies: Copies,
-    /// Since when it has answered the requests for its report without giving one.
+    /// Since when the requests for its report have brought none, without counting as failures.
     unreported_since: Option<Timestamp>,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
@@ -125,8 +125,8 @@ impl Evidence {
         }
         match reply {
             Reply::Report(_) => self.unreported_since = None,
-            Reply::Unsupported => self.unreported_since = self.unreported_since.or(Some(now)),
-            Reply::Failed | Reply::Silent => {}
+            _ if !is_failure && self.contact.answers() => self.unreported_since = self.unreported_since.or(Some(now)),
+            _ => {}
         }
         self.was_asked = true;
         self.has_erred = matches!(reply, Reply::Failed);
@@ -306,11 +306,12 @@ impl Evidence {
         self.on_record.present_at.is_some() && !self.on_record.is_unreported
     }
 
-    /// Returns whether a node that tells its majority has given no report for a while, as behind a firewall that forbids that
-    /// request. The observer would not notice if it failed all calls, or were slow.
-    pub fn is_unreported(&self, now: Timestamp) -> bool {
-        let has_lasted = self.unreported_since.is_some_and(|since| now.since(since) >= ANSWERS_WITHIN);
-        has_lasted && self.facts.is_some_and(|facts| facts.quorum.is_some())
+    /// Returns since when a node that tells its majority has given no report, if that has lasted, as behind a firewall that forbids
+    /// that request. The observer would not notice if it failed all calls.
+    pub fn unreported_since(&self, now: Timestamp) -> Option<Timestamp> {
+        self.unreported_since.filter(|since| {
+            now.since(*since) >= ANSWERS_WITHIN && self.facts.is_some_and(|facts| facts.quorum.is_some())
+        })
     }
 
     pub fn facts(&self) -> Option<&NodeFacts> {

@@ -443,7 +443,7 @@ impl Monitor {
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
-            is_unreported: evidence.is_unreported(self.lookout.now),
+            unreported_since: evidence.unreported_since(self.lookout.now),
             elsewhere: evidence.dispute().verdict,
             is_blamed_here: self.tracks.experience.blamed_here.contains(&node),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use failover::{FailureReason, Maintenance};
+use failover::{FailureReason, Maintenance, Timestamp};
 
 use crate::policy::TRAILING_ENTRIES;
 use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, Remedy, Sight, Subject, TwoLeaders};
@@ -79,8 +79,8 @@ pub struct NodeStatus {
     pub lag: Option<u64>,
     /// A limiter, a firewall or a cache has answered its last health check, so the time of that is not the node's.
     pub is_check_intercepted: bool,
-    /// It should give a report, but the requests for that are refused.
-    pub is_unreported: bool,
+    /// Since when it gives no report, although it tells its majority.
+    pub unreported_since: Option<Timestamp>,
     /// Whether another gateway reaches it, if the observer does not.
     pub elsewhere: Elsewhere,
     /// It is blamed for bookings that have failed through the observer itself.

@@ -19,8 +19,8 @@ pub struct History {
     pub recurring_links: Vec<Incident>,
     /// The nodes that all gateways which answer miss now, although they hear that another one reaches them. That is no incident.
     pub reached_elsewhere: BTreeSet<String>,
-    /// The nodes whose reports are refused to all gateways that answer.
-    pub unreported: BTreeSet<String>,
+    /// The nodes that any gateway reaches now, with their reports if they should give any.
+    pub in_sight: BTreeSet<String>,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -67,15 +67,12 @@ impl History {
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
 
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
-        let of_all_answering = |nodes: fn(&Witness) -> BTreeSet<String>| {
-            let answering = witnesses.iter().filter(|witness| !witness.is_lost);
-            answering.map(nodes).reduce(|all, own| &all & &own).unwrap_or_default()
-        };
+        let missed = witnesses.iter().filter(|witness| !witness.is_lost).map(Witness::missed_only_here);
         Self {
             incidents,
             recurring_links,
-            reached_elsewhere: of_all_answering(Witness::missed_only_here),
-            unreported: of_all_answering(Witness::unreported_now),
+            reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
+            in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             watched,

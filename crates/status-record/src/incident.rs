@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use failover::FailureReason;
+use failover::{FailureReason, Timestamp};
 use monitor::{Bookings, ByRead, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +28,7 @@ pub enum Kind {
     /// A gateway ran, and checked these nodes.
     Watched,
     Leader,
-    /// A gateway was refused the report of a node, and so could not tell whether that served calls.
+    /// A gateway got no report from a node that tells its majority, and so could not tell whether that served calls.
     Unreported,
     Stopped,
     FailingBookings,
@@ -263,9 +263,11 @@ impl Incident {
     }
 
     /// Returns what a gateway sees of the nodes with these `keys`. By that, the merge tells what it would have noticed.
-    pub fn of_sight(status: &Status, keys: &[String], now_ms: u64) -> Vec<Self> {
-        let unreported = keys.iter().zip(&status.nodes).filter(|(_, node)| node.is_unreported);
-        let unreported = unreported.map(|(key, _)| Self::new(Kind::Unreported, vec![key.clone()], now_ms));
+    pub fn of_sight(status: &Status, keys: &[String], now: Timestamp, now_ms: u64) -> Vec<Self> {
+        let unreported = keys.iter().zip(&status.nodes).filter_map(|(key, node)| {
+            let began = now_ms.saturating_sub(now.since(node.unreported_since?).as_millis() as u64);
+            Some(Self::new(Kind::Unreported, vec![key.clone()], began))
+        });
         Self::of_leader(status, keys, now_ms).into_iter().chain(unreported).collect()
     }
 

@@ -49,7 +49,7 @@ impl History {
         });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
-        recorded.unreported.extend((0..keys.len()).filter(|node| self.unreported.contains(&keys[*node])));
+        recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
         recorded.present.extend(self.present_nodes(keys, now_ms));
 
         for cut in &self.recurring_links {

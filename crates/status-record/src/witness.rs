@@ -148,11 +148,21 @@ impl Witness {
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
     }
 
-    /// Returns the nodes whose reports it is refused now.
-    pub fn unreported_now(&self) -> BTreeSet<String> {
-        failover::sort::collect(
-            self.unreported.iter().filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned(),
-        )
+    /// Returns the nodes that it watches now, except those that it misses or gets no report from.
+    pub fn nodes_in_sight(&self) -> impl Iterator<Item = &String> {
+        let is_missed = |node: &String| {
+            let absences = [Kind::Down, Kind::Unreachable].map(|kind| self.incidents_of(&(kind, vec![node.clone()])));
+            absences
+                .into_iter()
+                .flatten()
+                .chain(&self.unreported)
+                .any(|one| one.is_open() && one.subject.contains(node))
+        };
+        self.runs
+            .iter()
+            .filter(|run| run.span.end == OPEN)
+            .flat_map(|run| &run.nodes)
+            .filter(move |node| !is_missed(node))
     }
 
     /// Returns the times between its runs.

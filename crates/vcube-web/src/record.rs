@@ -183,7 +183,7 @@ impl Record {
         let run = Incident::new(Kind::Watched, keys.to_vec(), now_ms);
         let mut all = vec![Incident { clock: Some(self.clock.agreement()), ..run }];
 
-        all.extend(Incident::of_sight(review.status, keys, now_ms));
+        all.extend(Incident::of_sight(review.status, keys, review.now, now_ms));
         for node in review.status.nodes_where(|node| node.maintenance.is_some()) {
             all.push(of_node(Kind::Maintenance, node));
         }

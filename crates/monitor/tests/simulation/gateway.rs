@@ -260,7 +260,7 @@ impl Gateway {
     fn record(&mut self, keys: &[String], attempts: Attempts, reads: ByRead<Attempts>, now: Timestamp) {
         let run = Incident::new(Kind::Watched, keys.to_vec(), calendar_ms(now));
         let mut conditions = vec![Incident { clock: Some(Agreement::Agreed), ..run }];
-        conditions.extend(Incident::of_sight(self.monitor.status(), keys, calendar_ms(now)));
+        conditions.extend(Incident::of_sight(self.monitor.status(), keys, now, calendar_ms(now)));
         for (other, since) in &self.lost {
             conditions.extend(Incident::of_lost_gateway(&origin(*other), calendar_ms(*since), calendar_ms(now)));
         }

@@ -87,14 +87,19 @@ fn a_node_that_is_cut_off_is_not_believed_that_the_majority_behind_a_limiter_is_
 }
 
 #[test]
-fn a_node_that_tells_its_majority_is_unreported_when_its_report_has_been_refused_for_five_seconds() {
-    for (quorum, seconds, is_unreported) in [(Some(true), 5, false), (Some(true), 6, true), (None, 6, false)] {
+fn a_node_that_tells_its_majority_is_unreported_after_five_seconds_in_which_it_has_never_given_a_report() {
+    for (quorum, reply, seconds, since) in [
+        (Some(true), Reply::Unsupported, 6, None),
+        (Some(true), Reply::Unsupported, 7, Some(second(2))),
+        (Some(true), Reply::Failed, 7, Some(second(2))),
+        (None, Reply::Unsupported, 7, None),
+    ] {
         let (mut monitor, mut facts) = (Monitor::new(1, Timestamp::ZERO), NodeFacts::default());
         for now in (1..=seconds).map(second) {
             facts.record_check(Ok(&HealthReport { quorum, ..HealthReport::default() }), now, now);
-            let refusal = Observation::Asked { node: 0, took: Duration::ZERO, reply: Reply::Unsupported };
+            let refusal = Observation::Asked { node: 0, took: Duration::ZERO, reply: reply.clone() };
             monitor.handle([Observation::Node(0, facts), refusal], now);
         }
-        assert_eq!(monitor.status().nodes[0].is_unreported, is_unreported);
+        assert_eq!(monitor.status().nodes[0].unreported_since, since);
     }
 }

@@ -398,5 +398,7 @@ fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_fails_
     let (failing, refused) = (of_page(failing), gateway(&[(Watched, 1, NOW), (Unreported, 50, NOW)]));
 
     assert_eq!(facts(&[&failing, &refused]), [(FailingCalls, 100, 200)]);
-    assert_eq!([history(&[&failing, &refused]), history(&[&refused])].map(|one| one.unreported.len()), [0, 1]);
+
+    let blind = gateway(&[(Watched, 1, NOW), (Down, 50, NOW)]);
+    assert_eq!([&failing, &blind].map(|other| history(&[other, &refused]).in_sight.len()), [1, 0]);
 }
