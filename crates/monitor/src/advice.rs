@@ -61,12 +61,18 @@ enum Stake {
     Majority,
     /// The good working of nodes that are there.
     Service,
+    /// The way from this page to a node, which travellers may not use.
+    Sight,
 }
 
 impl Stake {
     fn of(problem: &Problem, remedy: Remedy) -> Self {
         let is_away = matches!(problem.key, Key::Absent(_) | Key::UnlistedDown | Key::CutOff(_) | Key::Link(..));
-        if is_away || remedy == Remedy::Wait { Self::Majority } else { Self::Service }
+        match problem.fault {
+            _ if is_away || remedy == Remedy::Wait => Self::Majority,
+            Fault::FailingCalls(Failing::CallsFromHere) => Self::Sight,
+            _ => Self::Service,
+        }
     }
 }
 
