@@ -117,6 +117,8 @@ pub struct Ledger {
     failed_everywhere: u32,
     /// Some gateway is not heard at present.
     misses_gateway: bool,
+    /// Some gateway does not hear another, so not every failed booking is compared with those that were served.
+    are_gateways_parted: bool,
     reads: FailedReads,
     shutout: Shutout,
     succeeded_at: Option<Timestamp>,
@@ -375,7 +377,7 @@ impl Ledger {
         }
         let is_fault_of_node = has_taken_part && is_fault_of_node(attempt.outcome, node, status);
         if is_fault_of_node {
-            self.suspects.entry(node).or_default().fail(attempt, !self.misses_gateway, now);
+            self.suspects.entry(node).or_default().fail(attempt, self.are_gateways_parted, now);
         }
 
         let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else { return };

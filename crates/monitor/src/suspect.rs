@@ -92,9 +92,9 @@ impl Suspect {
         self.relapses.recurs_since()
     }
 
-    /// Takes an attempt that it has failed. Unless the gateway `hears_all` others, it may never learn that one of them has served
-    /// the booking, so the lack of a contrast proves nothing.
-    pub fn fail(&mut self, attempt: Attempt, hears_all: bool, now: Timestamp) {
+    /// Takes an attempt that it has failed. While gateways `are_parted`, this one may never learn that another has served the
+    /// booking, so the lack of a contrast proves nothing.
+    pub fn fail(&mut self, attempt: Attempt, are_parted: bool, now: Timestamp) {
         // A booking with a key is repeated, and may fail at every node.
         if attempt.booking.is_none() {
             // A few timeouts show that bookings fail, but not whose fault that is.
@@ -102,7 +102,7 @@ impl Suspect {
         }
         self.tried_at = now;
         // One that has only adopted the verdict would keep it alive at the gateway that has found it.
-        if !self.is_known_to_fail() || (!hears_all && !self.is_hearsay()) {
+        if !self.is_known_to_fail() || (are_parted && !self.is_hearsay()) {
             self.failed_at = now;
         }
     }

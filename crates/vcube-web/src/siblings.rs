@@ -14,7 +14,7 @@
 //! - `own` is for the other gateways: the keys of the nodes, of those that answer and of those that are down, and the order of the
 //!   private addresses with a digest of 16 bits (of their aliases, where there is a secret).
 //! - `bookings` is for them too: the age of the last booking, the failures since, the digests of failed bookings, which nodes
-//!   are blamed for them, when departures and seats were last served, and which nodes have failed them since.
+//!   are blamed for them, when departures and seats were last served, which nodes have failed them since, and whether it misses a gateway.
 //! - `clocks` has the time of the machine and that of the record, by which the others check theirs.
 
 mod bookings;

@@ -15,6 +15,8 @@ use crate::{ByRead, ReadAccount, Status};
 pub struct Account {
     /// It does not answer, so this is what remains of its last word.
     pub is_outdated: bool,
+    /// It does not hear some gateway, and so does not answer what that one asks.
+    pub misses_gateway: bool,
     /// When a booking last succeeded through it.
     pub succeeded_at: Option<Timestamp>,
     /// How many attempts have failed there since it last heard of a success.
@@ -60,6 +62,7 @@ impl Ledger {
     pub fn account(&self) -> Account {
         Account {
             is_outdated: false,
+            misses_gateway: self.misses_gateway,
             succeeded_at: self.succeeded_here_at,
             failed_in_a_row: self.failed_in_a_row(),
             failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
@@ -78,6 +81,7 @@ impl Ledger {
         let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at));
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
         self.misses_gateway = accounts.iter().any(|account| account.is_outdated);
+        self.are_gateways_parted = self.misses_gateway || accounts.iter().any(|account| account.misses_gateway);
         self.shutout.hear(accounts.iter().map(|account| &account.reads));
 
         for account in accounts {

@@ -166,8 +166,10 @@ fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
 fn nodes_that_keep_failing_bookings_have_no_all_clear_while_a_gateway_does_not_hear_the_others() {
     let defect = Defect::Requests(Class::Bookings, Effect::Refuse, 100);
     let fault = |node| Fault { node, defect, begins: 16, course: Course::Recurring { on: 26, off: 18 } };
-    let faults = (1..5).map(fault).collect();
-    let mishap = Some((Mishap::Deaf(2), 112, Course::Passing(67)));
-
-    tell(&Story { size: 5, gateways: 3, is_spread: true, faults, mishap, ..Story::default() }).expect("all holds");
+    for (sound, deaf) in (0..5).flat_map(|sound| (0..3).map(move |deaf| (sound, deaf))) {
+        let faults = (0..5).filter(|node| *node != sound).map(fault).collect();
+        let mishap = Some((Mishap::Deaf(deaf), 112, Course::Passing(67)));
+        let story = Story { size: 5, gateways: 3, is_spread: true, faults, mishap, ..Story::default() };
+        assert!(matches!(tell(&story), Ok(())), "{story:?}");
+    }
 }

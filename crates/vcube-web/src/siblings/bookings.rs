@@ -16,6 +16,8 @@ const MOST_COMPARED: usize = 256;
 pub struct Latest {
     #[serde(skip)]
     is_outdated: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    misses_gateway: bool,
     succeeded_ms_ago: Option<u64>,
     failed_in_a_row: u32,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -61,6 +63,7 @@ impl Latest {
         let aged = |verdict: Verdict| AgedVerdict { standing: verdict.standing, ms_ago: ms_ago(verdict.at) };
         Self {
             is_outdated: false,
+            misses_gateway: account.misses_gateway,
             succeeded_ms_ago: account.succeeded_at.map(ms_ago),
             failed_in_a_row: account.failed_in_a_row,
             failing_for_ms: account.failing_since.map(ms_ago),
@@ -81,6 +84,7 @@ impl Latest {
         let served = self.served.iter().take(MOST_COMPARED);
         Account {
             is_outdated: self.is_outdated,
+            misses_gateway: self.misses_gateway,
             // The steady clock has no time for one that is much older than this process.
             succeeded_at: self
                 .succeeded_ms_ago
@@ -125,6 +129,7 @@ mod tests {
     fn account(from: u64, node: usize) -> Account {
         Account {
             is_outdated: false,
+            misses_gateway: true,
             succeeded_at: Some(second(from)),
             failed_in_a_row: 4,
             failing_since: Some(second(from + 1)),
