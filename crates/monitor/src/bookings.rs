@@ -75,6 +75,8 @@ pub struct Experience {
     pub failures: Option<Failures>,
     /// When a booking last succeeded.
     pub succeeded_at: Option<Timestamp>,
+    /// When the latest of those was sent, which only a gateway can say. It may have been made long before its answer came.
+    pub sent_at: Option<Timestamp>,
     /// When one last succeeded through the observer itself, which only a gateway can say.
     pub succeeded_here_at: Option<Timestamp>,
     /// So many attempts have failed since the last success that it proves nothing about the present.
@@ -123,6 +125,9 @@ pub struct Ledger {
     shutout: Shutout,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
+    /// When the latest booking was sent that has succeeded: through any gateway, and through this one.
+    sent_at: Option<Timestamp>,
+    sent_here_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
     /// When bookings were last known to fail at every node.
     outage_at: Timestamp,
@@ -173,6 +178,7 @@ impl Ledger {
             self.serve(*node, attempt.booking, now);
         }
         for (node, attempt) in with(Outcome::Succeeded) {
+            self.note_sent_here(attempt.began);
             self.succeed(*node, attempt.booking, now);
         }
     }
@@ -196,10 +202,16 @@ impl Ledger {
         }
     }
 
-    /// Records that a booking has succeeded through this gateway. It need not be among the attempts that are [counted](Self::count).
+    /// Records that a booking has succeeded through this gateway, which is not among the attempts that are [counted](Self::count).
     pub fn note_own_success(&mut self, at: Timestamp) {
         self.succeeded_here_at = Some(at);
+        self.note_sent_here(at);
         self.hear_of_success(at);
+    }
+
+    fn note_sent_here(&mut self, at: Timestamp) {
+        self.sent_here_at = self.sent_here_at.max(Some(at));
+        self.sent_at = self.sent_at.max(Some(at));
     }
 
     /// Returns when a booking last succeeded through this gateway.
@@ -308,10 +320,11 @@ impl Ledger {
         self.explained.review(self.failed_everywhere, now);
         let failures = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
-        let Self { succeeded_here_at, lost_at, .. } = *self;
+        let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
         Experience {
             failures,
             succeeded_at,
+            sent_at,
             succeeded_here_at,
             is_success_outdated,
             lost_at,

@@ -73,7 +73,8 @@ impl Stop<'_> {
         let booked_at = self.tracks.experience.telling_success()?;
         let may_have_majority =
             self.may_only_fail_checks() || self.diagnosis.witnesses().any(|node| !self.denies_quorum(node));
-        (may_have_majority && self.follows_failures(booked_at)).then_some(booked_at)
+        let made_at = self.tracks.experience.sent_at.unwrap_or(booked_at);
+        (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
     }
 
     /// Returns whether bookings were succeeding until a moment ago, so that the next one may disprove a stop.
@@ -107,7 +108,7 @@ impl Stop<'_> {
             && self.diagnosis.evidence().iter().any(has_failed)
     }
 
-    /// Returns whether a booking that has ended at this time was made after the last node had failed.
+    /// Returns whether a booking of this time was made after the last node had failed.
     fn follows_failures(&self, booked_at: Timestamp) -> bool {
         let silent = self.diagnosis.evidence().iter().filter(|node| !node.contact().answers());
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));

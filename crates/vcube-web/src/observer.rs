@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Ledger, Listed, Monitor, Observation, Status};
+use monitor::{Account, Ledger, Listed, Monitor, Observation, Outcome, Status};
 use status_record::Kind;
 
 use crate::attempts::Attempts;
@@ -218,7 +218,7 @@ impl Observer {
         self.run.ledger.count(&attempts, self.run.monitor.status(), now);
 
         // The ledger has only a sample of them.
-        if all.succeeded > 0 {
+        if all.succeeded > 0 && attempts.iter().all(|(_, attempt)| attempt.outcome != Outcome::Succeeded) {
             self.run.ledger.note_own_success(now);
         }
         self.attempts += all;
@@ -235,7 +235,7 @@ fn machine((index, node): (usize, &Node)) -> (String, Machine) {
 #[cfg(test)]
 mod tests {
     use axum::http::Response;
-    use monitor::{Attempt, Fault, Key, Outcome, Standing, Verdict};
+    use monitor::{Attempt, Fault, Key, Standing, Verdict};
     use serde_json::json;
 
     use super::*;

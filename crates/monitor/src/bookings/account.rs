@@ -19,6 +19,8 @@ pub struct Account {
     pub misses_gateway: bool,
     /// When a booking last succeeded through it.
     pub succeeded_at: Option<Timestamp>,
+    /// When the latest of those was sent. Earlier versions do not say.
+    pub sent_at: Option<Timestamp>,
     /// How many attempts have failed there since it last heard of a success.
     pub failed_in_a_row: u32,
     /// When the first of them has failed. Earlier versions do not say.
@@ -64,6 +66,7 @@ impl Ledger {
             is_outdated: false,
             misses_gateway: self.misses_gateway,
             succeeded_at: self.succeeded_here_at,
+            sent_at: self.sent_here_at,
             failed_in_a_row: self.failed_in_a_row(),
             failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
             unserved: self.repetitions.in_question(),
@@ -78,6 +81,8 @@ impl Ledger {
         if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
             self.hear_of_success(at);
         }
+        self.sent_at =
+            accounts.iter().map(|account| account.sent_at.or(account.succeeded_at)).fold(self.sent_at, Option::max);
         let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at));
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
         self.misses_gateway = accounts.iter().any(|account| account.is_outdated);

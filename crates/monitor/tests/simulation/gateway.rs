@@ -164,6 +164,11 @@ impl Gateway {
         effect
     }
 
+    /// Passes on the confirmation of a booking that was sent at this time.
+    pub fn confirm(&mut self, began: Timestamp, now: Timestamp) {
+        self.attempts.push((now, 0, Attempt { booking: None, order: 0, began, outcome: Outcome::Succeeded }));
+    }
+
     /// Passes on a sign-in that its node answers with an error.
     pub fn fail_sign_in(&mut self, node: usize, began: Timestamp) {
         let outcome = ReadOutcome::Failed;

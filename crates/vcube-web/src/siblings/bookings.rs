@@ -19,6 +19,8 @@ pub struct Latest {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     misses_gateway: bool,
     succeeded_ms_ago: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    sent_ms_ago: Option<u64>,
     failed_in_a_row: u32,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     failing_for_ms: Option<u64>,
@@ -65,6 +67,7 @@ impl Latest {
             is_outdated: false,
             misses_gateway: account.misses_gateway,
             succeeded_ms_ago: account.succeeded_at.map(ms_ago),
+            sent_ms_ago: account.sent_at.map(ms_ago),
             failed_in_a_row: account.failed_in_a_row,
             failing_for_ms: account.failing_since.map(ms_ago),
             unserved: account.unserved,
@@ -90,6 +93,7 @@ impl Latest {
                 .succeeded_ms_ago
                 .and_then(|ms| asked.as_millis().checked_sub(ms))
                 .map(Timestamp::from_millis),
+            sent_at: self.sent_ms_ago.map(ago),
             failed_in_a_row: self.failed_in_a_row,
             failing_since: self.failing_for_ms.map(ago),
             unserved: self.unserved.iter().copied().take(MOST_COMPARED).collect(),
@@ -108,7 +112,12 @@ impl Latest {
 
     /// Returns what stays true when its gateway has ceased to answer.
     pub fn outdated(&self) -> Self {
-        Self { is_outdated: true, succeeded_ms_ago: self.succeeded_ms_ago, ..Self::default() }
+        Self {
+            is_outdated: true,
+            succeeded_ms_ago: self.succeeded_ms_ago,
+            sent_ms_ago: self.sent_ms_ago,
+            ..Self::default()
+        }
     }
 }
 
@@ -131,6 +140,7 @@ mod tests {
             is_outdated: false,
             misses_gateway: true,
             succeeded_at: Some(second(from)),
+            sent_at: Some(second(from - 1)),
             failed_in_a_row: 4,
             failing_since: Some(second(from + 1)),
             unserved: vec![7],
@@ -155,7 +165,12 @@ mod tests {
     #[test]
     fn of_a_gateway_that_has_ceased_to_answer_only_the_last_booking_remains() {
         let latest = Latest::of(account(10, 0), |_| "Lyon".into(), second(20)).outdated();
-        let expected = Account { is_outdated: true, succeeded_at: Some(second(10)), ..Account::default() };
+        let expected = Account {
+            is_outdated: true,
+            succeeded_at: Some(second(10)),
+            sent_at: Some(second(9)),
+            ..Account::default()
+        };
         assert_eq!(latest.account(|_| Some(0), second(20)), expected);
     }
 
