@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Bookings, ByRead, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
+use monitor::{Bookings, ByRead, FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
 use serde::{Deserialize, Serialize};
 
 use crate::witness::{FINDS_ALL_WITHIN_MS, narrowed};
@@ -363,6 +363,12 @@ impl Incident {
     pub(crate) fn much_failed_reads(&self) -> impl Iterator<Item = (Read, &Timeline)> {
         let all = self.reads.iter().flat_map(|timelines| Read::ALL.map(|read| (read, &timelines[read])));
         all.filter(|(_, timeline)| timeline.has_turned_many_away())
+    }
+
+    /// Returns whether it is about bookings, and has turned enough travellers away to count at one gateway alone.
+    pub(crate) fn may_be_lockout(&self) -> bool {
+        let are_many = self.failed_attempts >= FAILING_ATTEMPTS || self.much_failed_reads().next().is_some();
+        self.kind.is_of_bookings() && are_many
     }
 
     /// Returns whether it is of this kind, and about all these machines.

@@ -59,11 +59,10 @@ struct Lockout<'a> {
 impl Lockout<'_> {
     fn of_stop(&self) -> Vec<Range<u64>> {
         let Self { account, own, all, .. } = *self;
-        let are_few = account.failed_attempts < FAILING_ATTEMPTS && account.much_failed_reads().next().is_none();
         // The entry of another gateway that would refute a stop may not have been loaded.
         let may_be_refuted =
             |other: &Witness| other.origin != own.origin && other.complete_from > Some(account.span().end);
-        if are_few || all.iter().any(may_be_refuted) {
+        if !account.may_be_lockout() || all.iter().any(may_be_refuted) {
             return Vec::new();
         }
 

@@ -10,6 +10,8 @@ use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
 use crate::{Incident, Kind, OPEN, RESUMED_WITHIN_MS, Spans};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
+/// The steady clocks of two machines drift apart by less than this share of the time.
+const DRIFTS_BY_ONE_IN: u64 = 1_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
@@ -19,10 +21,17 @@ pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
     let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
+    let mut of_present_runs = BTreeMap::new();
     for witness in witnesses {
         for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
-            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
+            if has_met_travellers(account, witnesses) {
                 seen.push(account.span());
+            } else if account.is_time_uncertain {
+                let claim = Claim { is_lasting: true, ..Claim::of(account) };
+                let is_refuted = witness.possible_time_of(account).is_some_and(|time| {
+                    of_present_runs.entry(claim).or_insert_with(|| refutations(topic, claim, witnesses)).covers(time)
+                });
+                seen.extend((!is_refuted).then(|| account.span()));
             } else if account.kind != Kind::FailingBookings {
                 // No check shows failing bookings, so they have only the times of their lockouts.
                 groups.entry(Claim::of(account)).or_default().extend(witness.counted(topic, account.span()));
@@ -94,6 +103,16 @@ impl<'a> Claim<'a> {
 }
 
 impl Witness {
+    /// Returns the time within which an entry of a disputed clock lies. That is known if it is of the present run, whose clock the
+    /// browser has compared with the others. Without an exact time, nobody can say whether its travellers were served elsewhere.
+    fn possible_time_of(&self, entry: &Incident) -> Option<Range<u64>> {
+        let is_of_present_run = self.runs.iter().any(|run| run.span.end == OPEN && run.span.start <= entry.began);
+        let drift_ms = self.heard_at.checked_sub(entry.began)? / DRIFTS_BY_ONE_IN;
+        let Range { start, end } = entry.span();
+        (is_of_present_run && !entry.may_be_lockout())
+            .then(|| start.saturating_sub(drift_ms)..end.saturating_add(drift_ms))
+    }
+
     /// Returns whether the node of an incident has failed travellers' calls here in its time.
     fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
         let failures = self.incidents_of(&(Kind::FailingCalls, incident.subject.clone()));

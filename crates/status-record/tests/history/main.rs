@@ -402,3 +402,17 @@ fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_fails_
     let blind = gateway(&[(Watched, 1, NOW), (Down, 50, NOW)]);
     assert_eq!([&failing, &blind].map(|other| history(&[other, &refused]).in_sight.len()), [1, 0]);
 }
+
+/// Regression test: the clock of an isolated spare was 8 s ahead, and its outage was listed as everybody's once it had ended.
+#[test]
+fn what_a_gateway_with_a_wrong_clock_has_found_in_its_present_run_is_refuted_unless_it_has_turned_many_away() {
+    for (failed, listed) in [(0, vec![]), (20, vec![(Stopped, 100, 130)])] {
+        let mut record = page(&[(Watched, 1, NOW), (Stopped, 100, 130), (Down, 100, 130)], 300);
+        record.ended.iter_mut().for_each(|entry| entry.failed = failed);
+        let mut blind = Replica::default();
+        load(&mut blind, record, NOW, 300);
+
+        let sound = gateway(&[(Watched, 1, NOW)]);
+        assert_eq!(facts(&[&blind, &sound, &sound]), listed);
+    }
+}
