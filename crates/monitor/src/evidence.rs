@@ -3,11 +3,15 @@
 mod copies;
 mod dispute;
 mod lone_failures;
+#[cfg(test)]
+mod tests;
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::{OnRecord, finds_no_process};
-use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
+use crate::policy::{
+    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, OPENS_WITHIN, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
+};
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
 use copies::Copies;
@@ -259,6 +263,13 @@ impl Evidence {
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
             _ if facts.is_avoided_for_calls || self.serves_despite_checks(facts, now) => Contact::Irregular,
+            // The failover still holds against it what happened before a gap.
+            _ if self.contact == Contact::Unchecked
+                && facts.has_passed()
+                && now.since(self.valid_from) < OPENS_WITHIN =>
+            {
+                Contact::Unchecked
+            }
             // "Reset" makes a failed node suspect, which does not bring it back.
             _ if self.contact == Contact::Lost => Contact::Lost,
             NodeState::Suspect => Contact::Doubtful,
@@ -494,78 +505,5 @@ impl Evidence {
             Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
             Some(_) => None,
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Regression test: the summary had no advice for 13 s while the list said that all nodes were down.
-    #[test]
-    fn a_suspect_node_that_gives_no_report_is_lost_once_the_gateways_call_it_down() {
-        let now = Timestamp::ZERO;
-        let mut evidence = Evidence::default();
-        evidence.learn(NodeFacts {
-            state: NodeState::Suspect,
-            reason: Some(FailureReason::Silent),
-            ..NodeFacts::default()
-        });
-        evidence.hear(Reply::Silent, Duration::from_secs(5), true, now);
-
-        for (is_down, contact) in [(false, Contact::Doubtful), (true, Contact::Lost)] {
-            evidence.review_contact(OnRecord { is_down, ..OnRecord::default() }, now);
-            assert_eq!(evidence.contact(), contact);
-        }
-        assert_eq!(evidence.failure(), Some(FailureReason::Silent));
-    }
-
-    /// Returns the evidence after 30 s in which every check got 503 and every request for a report 404.
-    fn refusing_checks(state: NodeState, on_record: OnRecord) -> Evidence {
-        let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
-        for now in (1..=30).map(|second| Timestamp::from_millis(second * 1_000)) {
-            facts.record_check(Err(FailureReason::Status(503)), now, now);
-            evidence.learn(NodeFacts { state, ..facts });
-            evidence.hear(Reply::Unsupported, Duration::ZERO, true, now);
-            evidence.review_contact(on_record, now);
-        }
-        evidence
-    }
-
-    #[test]
-    fn a_404_does_not_make_a_failed_node_one_that_merely_drops_out() {
-        assert_eq!(refusing_checks(NodeState::Failed, OnRecord::default()).contact(), Contact::Lost);
-    }
-
-    #[test]
-    fn a_node_without_reports_that_a_page_still_uses_fails_its_checks_if_the_gateways_call_it_down() {
-        for is_down in [false, true] {
-            let evidence = refusing_checks(NodeState::Suspect, OnRecord { is_down, ..OnRecord::default() });
-            assert_eq!((evidence.contact(), evidence.fails_only_checks()), (Contact::Irregular, is_down));
-        }
-    }
-
-    #[test]
-    fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_request_goes_unanswered() {
-        let second = |second: u64| Timestamp::from_millis(second * 1_000);
-        let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
-        let mut time_out = |evidence: &mut Evidence, at| {
-            facts.record_check(Err(FailureReason::TimedOut), second(at - 3), second(at));
-            evidence.learn(facts);
-            evidence.review_contact(OnRecord::default(), second(at));
-        };
-        time_out(&mut evidence, 4);
-        time_out(&mut evidence, 7);
-        assert_eq!(evidence.contact(), Contact::Lost);
-
-        for (at, took_ms) in [(8, 900), (9, 5)] {
-            evidence.hear(Reply::Unsupported, Duration::from_millis(took_ms), true, second(at));
-            evidence.review_contact(OnRecord::default(), second(at));
-        }
-        assert_eq!(evidence.contact(), Contact::Irregular);
-
-        evidence.hear(Reply::Silent, Duration::from_secs(5), true, second(14));
-        time_out(&mut evidence, 14);
-        assert_eq!(evidence.contact(), Contact::Lost);
     }
 }

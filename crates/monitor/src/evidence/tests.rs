@@ -1,0 +1,83 @@
+use super::*;
+
+/// Regression test: the summary had no advice for 13 s while the list said that all nodes were down.
+#[test]
+fn a_suspect_node_that_gives_no_report_is_lost_once_the_gateways_call_it_down() {
+    let now = Timestamp::ZERO;
+    let mut evidence = Evidence::default();
+    evidence.learn(NodeFacts {
+        state: NodeState::Suspect,
+        reason: Some(FailureReason::Silent),
+        ..NodeFacts::default()
+    });
+    evidence.hear(Reply::Silent, Duration::from_secs(5), true, now);
+
+    for (is_down, contact) in [(false, Contact::Doubtful), (true, Contact::Lost)] {
+        evidence.review_contact(OnRecord { is_down, ..OnRecord::default() }, now);
+        assert_eq!(evidence.contact(), contact);
+    }
+    assert_eq!(evidence.failure(), Some(FailureReason::Silent));
+}
+
+/// Returns the evidence after 30 s in which every check got 503 and every request for a report 404.
+fn refusing_checks(state: NodeState, on_record: OnRecord) -> Evidence {
+    let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+    for now in (1..=30).map(|second| Timestamp::from_millis(second * 1_000)) {
+        facts.record_check(Err(FailureReason::Status(503)), now, now);
+        evidence.learn(NodeFacts { state, ..facts });
+        evidence.hear(Reply::Unsupported, Duration::ZERO, true, now);
+        evidence.review_contact(on_record, now);
+    }
+    evidence
+}
+
+/// Regression test: a stop that had ended while the laptop slept was found again for a second, and so got an exact end.
+#[test]
+fn a_failed_node_that_passes_its_first_check_after_a_gap_is_not_lost() {
+    let now = Timestamp::from_millis(60_000);
+    for (result, contact) in [(Ok(Duration::ZERO), Contact::Unchecked), (Err(FailureReason::Network), Contact::Lost)] {
+        let mut evidence = Evidence::default();
+        evidence.interrupt(now);
+        let check = Some(failover::Check { at: now, result });
+        evidence.learn(NodeFacts { state: NodeState::Failed, check, ..NodeFacts::default() });
+        evidence.review_contact(OnRecord::default(), now);
+        assert_eq!(evidence.contact(), contact);
+    }
+}
+
+#[test]
+fn a_404_does_not_make_a_failed_node_one_that_merely_drops_out() {
+    assert_eq!(refusing_checks(NodeState::Failed, OnRecord::default()).contact(), Contact::Lost);
+}
+
+#[test]
+fn a_node_without_reports_that_a_page_still_uses_fails_its_checks_if_the_gateways_call_it_down() {
+    for is_down in [false, true] {
+        let evidence = refusing_checks(NodeState::Suspect, OnRecord { is_down, ..OnRecord::default() });
+        assert_eq!((evidence.contact(), evidence.fails_only_checks()), (Contact::Irregular, is_down));
+    }
+}
+
+#[test]
+fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_request_goes_unanswered() {
+    let second = |second: u64| Timestamp::from_millis(second * 1_000);
+    let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+    let mut time_out = |evidence: &mut Evidence, at| {
+        facts.record_check(Err(FailureReason::TimedOut), second(at - 3), second(at));
+        evidence.learn(facts);
+        evidence.review_contact(OnRecord::default(), second(at));
+    };
+    time_out(&mut evidence, 4);
+    time_out(&mut evidence, 7);
+    assert_eq!(evidence.contact(), Contact::Lost);
+
+    for (at, took_ms) in [(8, 900), (9, 5)] {
+        evidence.hear(Reply::Unsupported, Duration::from_millis(took_ms), true, second(at));
+        evidence.review_contact(OnRecord::default(), second(at));
+    }
+    assert_eq!(evidence.contact(), Contact::Irregular);
+
+    evidence.hear(Reply::Silent, Duration::from_secs(5), true, second(14));
+    time_out(&mut evidence, 14);
+    assert_eq!(evidence.contact(), Contact::Lost);
+}
