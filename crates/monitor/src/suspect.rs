@@ -37,8 +37,10 @@ pub struct Suspect {
     /// How many it has served since, and when the first of them.
     served: u32,
     served_since: Timestamp,
-    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts if that can be had.
+    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
+    /// When it last failed an attempt for which a contrast could not be had. That delays its clearing here, but is no news for others.
+    doubted_at: Timestamp,
     /// When any attempt last failed there.
     tried_at: Timestamp,
     is_blamed: bool,
@@ -101,9 +103,10 @@ impl Suspect {
             self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
         }
         self.tried_at = now;
-        // One that has only adopted the verdict would keep it alive at the gateway that has found it.
-        if !self.is_known_to_fail() || (are_parted && !self.is_hearsay()) {
+        if !self.is_known_to_fail() {
             self.failed_at = now;
+        } else if are_parted && !self.is_hearsay() {
+            self.doubted_at = now;
         }
     }
 
@@ -186,7 +189,7 @@ impl Suspect {
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
     pub fn is_cleared(&self, now: Timestamp) -> bool {
-        let calm_for = now.since(self.failed_at);
+        let calm_for = now.since(self.failed_at.max(self.doubted_at));
         (self.has_served_in_a_row(now) && !self.relapses.recurs())
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER
