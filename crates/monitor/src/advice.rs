@@ -61,16 +61,16 @@ enum Stake {
     Majority,
     /// The good working of nodes that are there.
     Service,
-    /// The way from this page to a node, which travellers may not use.
+    /// The way from this page to a node, which travellers may not use while bookings go on.
     Sight,
 }
 
 impl Stake {
-    fn of(problem: &Problem, remedy: Remedy) -> Self {
+    fn of(problem: &Problem, remedy: Remedy, is_stopped: bool) -> Self {
         let is_away = matches!(problem.key, Key::Absent(_) | Key::UnlistedDown | Key::CutOff(_) | Key::Link(..));
         match problem.fault {
             _ if is_away || remedy == Remedy::Wait => Self::Majority,
-            Fault::FailingCalls(Failing::CallsFromHere) => Self::Sight,
+            Fault::FailingCalls(Failing::CallsFromHere) if !is_stopped => Self::Sight,
             _ => Self::Service,
         }
     }
@@ -124,7 +124,7 @@ impl Status {
         let mut by_remedy: BTreeMap<(Stake, Remedy), Vec<Problem>> = BTreeMap::new();
         for problem in &self.problems {
             if let Some(remedy) = self.remedy(problem, majority) {
-                by_remedy.entry((Stake::of(problem, remedy), remedy)).or_default().push(*problem);
+                by_remedy.entry((Stake::of(problem, remedy, self.is_stopped()), remedy)).or_default().push(*problem);
             }
         }
 

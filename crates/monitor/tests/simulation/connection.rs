@@ -175,5 +175,8 @@ fn the_way_is_blamed_for_all_nodes_together_except_those_whose_reports_no_gatewa
     let faults = [0, 1, 2].map(|node| page.status().problem(Key::FailingCalls(node)).map(|problem| problem.fault));
     let expected = [Failing::CallsFromHere, Failing::CallsFromHere, Failing::Calls];
     assert_eq!(faults, expected.map(|failing| Some(Fault::FailingCalls(failing))));
-    assert_eq!(page.status().advice.last().map(|advice| advice.remedy), Some(Remedy::RepairLink));
+
+    assert_eq!((page.status().is_stopped(), page.status().advice[0].remedy), (true, Remedy::RepairLink));
+    page.hear_of_booking();
+    assert_eq!((page.status().is_stopped(), page.status().advice[0].remedy), (false, Remedy::ReadLog));
 }
