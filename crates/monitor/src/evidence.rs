@@ -1,5 +1,6 @@
 //! How one node answers, and what it says.
 
+mod claim;
 mod copies;
 mod dispute;
 mod lone_failures;
@@ -14,19 +15,11 @@ use crate::policy::{
 };
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
+pub use claim::Claim;
 use copies::Copies;
 use dispute::Dispute;
 pub use dispute::Elsewhere;
 use lone_failures::{CheckFailure, LoneFailures};
-
-/// What a node last said about its place in Raft.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Claim {
-    pub at: Timestamp,
-    pub term: Option<u64>,
-    pub leader: Option<usize>,
-    pub quorum: Option<bool>,
-}
 
 #[derive(Clone, Debug, Default)]
 pub struct Evidence {
@@ -421,24 +414,6 @@ impl Evidence {
 
     pub fn tests(&self) -> &[PeerTest] {
         self.report().map_or(&[], |report| &report.tests)
-    }
-
-    /// Returns the newer of what the health check and the report of the node at `index` say.
-    pub fn claim(&self, index: usize) -> Claim {
-        let Some(facts) = &self.facts else { return Claim::default() };
-        let checked = Claim {
-            at: facts.reported_at.unwrap_or_default(),
-            term: facts.term,
-            leader: facts.leads.then_some(index),
-            quorum: facts.quorum,
-        };
-        let Some((at, report)) = &self.report else { return checked };
-
-        let reported = Claim { at: *at, term: report.term, leader: report.leader, quorum: report.quorum };
-        let (newer, older) = if reported.at >= checked.at { (reported, checked) } else { (checked, reported) };
-        let term = newer.term.or(older.term);
-        let leader = newer.leader.or(older.leader.filter(|_| older.term == term));
-        Claim { at: newer.at, term, leader, quorum: newer.quorum.or(older.quorum) }
     }
 
     /// Returns how long the latest answer took.

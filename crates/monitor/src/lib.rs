@@ -25,6 +25,7 @@
 //! | `status` | what can be spared |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
+//! | `bookings::excuses` | which known problems account for them |
 //! | `bookings::shutout` | when travellers do not get as far as an attempt |
 //! | `reads` | which nodes fail what a traveller has to do before booking |
 //! | `advice` | what to do about each problem, and in which order |

@@ -1,0 +1,87 @@
+//! Which known problems account for what a traveller has met with at a node.
+
+use std::collections::BTreeSet;
+
+use crate::observation::finds_no_process;
+use crate::{Contact, Failing, Fault, Key, NodeStatus, Outcome, Status};
+
+/// The known problem that accounts for a failed attempt.
+pub enum Explanation {
+    /// By the checks, nobody can book. This or another gateway may still go by a booking that preceded that.
+    Stop,
+    /// Its node is away from the others, so it says nothing about bookings there.
+    Absence,
+    /// Its node fails the gateway's own calls too.
+    FailingCalls,
+    None,
+}
+
+pub fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
+    if is_stop(status) {
+        return Explanation::Stop;
+    }
+
+    // Without reports, a silent node may be a leader which the others go on following.
+    let may_lead = !status.reports_quorum && outcome == Outcome::Unanswered;
+    let takes_part = status.nodes.get(node).is_some_and(|node| node.contact.answers()) || may_lead;
+    if !takes_part || status.problem(Key::CutOff(node)).is_some() {
+        return Explanation::Absence;
+    }
+
+    if fails_own_calls(node, status) { Explanation::FailingCalls } else { Explanation::None }
+}
+
+pub fn is_stop(status: &Status) -> bool {
+    status.is_stopped() || !status.nodes.iter().any(NodeStatus::answers)
+}
+
+/// Returns the nodes that travellers depend on: those without another problem or, if there are none, all that answer.
+pub fn nodes_to_try(status: &Status) -> BTreeSet<usize> {
+    let sound: BTreeSet<usize> = (0..status.nodes.len()).filter(|node| !has_other_problem(*node, status)).collect();
+    if sound.is_empty() { status.nodes_where(NodeStatus::answers).into_iter().collect() } else { sound }
+}
+
+/// Returns whether a failed attempt may be held against its node.
+pub fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
+    match outcome {
+        Outcome::Succeeded | Outcome::Taken | Outcome::Blocked | Outcome::Abandoned => false,
+        Outcome::Unavailable => status.leading() == Some(node),
+        // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
+        Outcome::Failed | Outcome::Unanswered => {
+            reports_quorum(node, status) || (status.reports_quorum && status.leading() == Some(node))
+        }
+    }
+}
+
+/// During an upgrade, some nodes do and others do not.
+pub fn reports_quorum(node: usize, status: &Status) -> bool {
+    status.nodes.get(node).is_some_and(|node| node.reports_quorum)
+}
+
+/// Returns whether the node fails the gateway's own calls, which explains those of travellers. Failed checks do not.
+pub fn fails_own_calls(node: usize, status: &Status) -> bool {
+    let fault = status.problem(Key::FailingCalls(node)).map(|problem| problem.fault);
+    fault == Some(Fault::FailingCalls(Failing::Calls))
+}
+
+/// A node that is restarted begins anew. If that is quick, it fails only one check.
+pub fn is_gone(index: usize, status: &Status) -> bool {
+    let Some(node) = status.nodes.get(index) else { return false };
+    node.is_gone() || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
+}
+
+/// Returns whether what travellers meet with at a node is not held against it.
+pub fn has_other_problem(index: usize, status: &Status) -> bool {
+    let Some(node) = status.nodes.get(index) else { return true };
+
+    // A follower passes bookings on to its leader.
+    let link_to_leader = status.leading().map(|leader| (index.min(leader), index.max(leader)));
+    if link_to_leader.is_some_and(|link| status.failing_links.contains(&link)) {
+        return true;
+    }
+
+    let explains_failures = |key| matches!(key, Key::CutOff(_) | Key::Lagging(_));
+    node.contact != Contact::Steady
+        || node.maintenance.is_some()
+        || node.problems.iter().any(|problem| explains_failures(problem.key))
+}
