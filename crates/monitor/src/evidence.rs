@@ -10,9 +10,7 @@ mod tests;
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::{OnRecord, finds_no_process};
-use crate::policy::{
-    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, OPENS_WITHIN, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
-};
+use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
 pub use claim::Claim;
@@ -256,13 +254,6 @@ impl Evidence {
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
             _ if facts.is_avoided_for_calls || self.serves_despite_checks(facts, now) => Contact::Irregular,
-            // The failover still holds against it what happened before a gap.
-            _ if self.contact == Contact::Unchecked
-                && facts.has_passed()
-                && now.since(self.valid_from) < OPENS_WITHIN =>
-            {
-                Contact::Unchecked
-            }
             // "Reset" makes a failed node suspect, which does not bring it back.
             _ if self.contact == Contact::Lost => Contact::Lost,
             NodeState::Suspect => Contact::Doubtful,

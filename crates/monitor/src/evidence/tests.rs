@@ -31,20 +31,6 @@ fn refusing_checks(state: NodeState, on_record: OnRecord) -> Evidence {
     evidence
 }
 
-/// Regression test: a stop that had ended while the laptop slept was found again for a second, and so got an exact end.
-#[test]
-fn a_failed_node_that_passes_its_first_check_after_a_gap_is_not_lost() {
-    let now = Timestamp::from_millis(60_000);
-    for (result, contact) in [(Ok(Duration::ZERO), Contact::Unchecked), (Err(FailureReason::Network), Contact::Lost)] {
-        let mut evidence = Evidence::default();
-        evidence.interrupt(now);
-        let check = Some(failover::Check { at: now, result });
-        evidence.learn(NodeFacts { state: NodeState::Failed, check, ..NodeFacts::default() });
-        evidence.review_contact(OnRecord::default(), now);
-        assert_eq!(evidence.contact(), contact);
-    }
-}
-
 #[test]
 fn a_404_does_not_make_a_failed_node_one_that_merely_drops_out() {
     assert_eq!(refusing_checks(NodeState::Failed, OnRecord::default()).contact(), Contact::Lost);
