@@ -13,6 +13,9 @@ use crate::{Impact, Incident, Kind, Spans};
 /// Bookings may succeed for this long before the checks show that an outage is over.
 const OUTAGE_CLEARS_WITHIN_MS: u64 = STOP_CLEARS_WITHIN_MS + TOLERANCE_MS;
 
+/// A booking that was made before a stop may be confirmed this long after its beginning. Timelines have whole seconds.
+const CONFIRMED_WITHIN_MS: u64 = monitor::ANSWERS_WITHIN.as_millis() as u64 + 1_000;
+
 /// Notes in each witness when bookings have disproved its entries.
 pub(crate) fn mark(witnesses: &mut [Witness]) {
     for place in 0..witnesses.len() {
@@ -32,7 +35,7 @@ fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
     let booked = Successes::during(stop, own, all).proven_bookings();
 
     let until = stop.span().end.min(own.heard_at);
-    let inner = stop.began.saturating_add(TOLERANCE_MS)..until.saturating_sub(OUTAGE_CLEARS_WITHIN_MS);
+    let inner = stop.began.saturating_add(CONFIRMED_WITHIN_MS)..until.saturating_sub(OUTAGE_CLEARS_WITHIN_MS);
     if inner.is_empty() || !booked.overlaps(inner.clone()) || has_seen_node_return(stop, &inner, own) {
         return Spans::default();
     }

@@ -367,6 +367,7 @@ fn the_bookings_in_a_stop_disprove_it_and_the_death_of_all_nodes_without_any_oth
     let listed = |booked: std::ops::Range<u64>| facts(&[&record("a", &failing_checks(booked.step_by(3)), None)]);
     assert_eq!(listed(102..160), []);
     assert_eq!(listed(102..121), [(Stopped, 121, 160), (Down, 121, 165), (Down, 121, 165), (Down, 121, 165)]);
+    assert_eq!(listed(104..105)[0], (Stopped, 100, 160), "it may have been made before");
     assert_eq!(listed(157..160)[0], (Stopped, 100, 160), "they have only shown its end");
 }
 
