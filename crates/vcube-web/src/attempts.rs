@@ -126,7 +126,7 @@ impl Identity {
 impl End {
     /// A backend answers in JSON, and some explain a mistake in plain text. A web page is that of a proxy or a firewall.
     fn of(status: StatusCode, media_type: &str, body: &[u8]) -> Self {
-        let is_page = media_type.eq_ignore_ascii_case("text/html");
+        let is_page = headers::is_web_page(media_type);
         Self::With(match status.as_u16() {
             200..300 if !is_page => Outcome::Succeeded,
             // Pages follow no redirect.

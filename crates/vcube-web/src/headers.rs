@@ -91,6 +91,11 @@ pub fn media_type(headers: &HeaderMap) -> &str {
     value.split(';').next().unwrap_or_default().trim()
 }
 
+/// Returns whether a media type is that of a web page, which a backend never answers with.
+pub fn is_web_page(media_type: &str) -> bool {
+    media_type.eq_ignore_ascii_case("text/html")
+}
+
 /// Returns whether a message has a transfer coding other than `chunked`, which this server cannot remove.
 pub fn has_unknown_coding(headers: &HeaderMap) -> bool {
     entries(headers, &TRANSFER_ENCODING).any(|coding| !coding.eq_ignore_ascii_case("chunked"))

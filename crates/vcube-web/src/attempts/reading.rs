@@ -61,7 +61,7 @@ impl Reading {
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         self.waits_since = None;
         self.outcome = match status.as_u16() {
-            200..300 if headers::media_type(headers).eq_ignore_ascii_case("text/html") => Some(ReadOutcome::Failed),
+            200..300 if headers::is_web_page(headers::media_type(headers)) => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
             200..300 | 304 => Some(ReadOutcome::Served),
             // A client can bring these about, by what it sends or by using up its connections.

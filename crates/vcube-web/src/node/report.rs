@@ -30,7 +30,7 @@ impl Report {
         if !head.status.is_success() && head.status != StatusCode::TOO_MANY_REQUESTS {
             return Err(Fault::of_status(HEALTH_PATH, head.status));
         }
-        if head.status.is_success() && headers::media_type(&head.headers).eq_ignore_ascii_case("text/html") {
+        if head.status.is_success() && headers::is_web_page(headers::media_type(&head.headers)) {
             return Err(Fault::new(FailureReason::Malformed, format!("{HEALTH_PATH} answers with a web page")));
         }
 

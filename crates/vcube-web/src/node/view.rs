@@ -45,7 +45,7 @@ impl View {
 }
 
 fn is_web_page(answer: &Response<Value>) -> bool {
-    answer.body().is_null() && headers::media_type(answer.headers()).eq_ignore_ascii_case("text/html")
+    answer.body().is_null() && headers::is_web_page(headers::media_type(answer.headers()))
 }
 
 #[cfg(test)]
