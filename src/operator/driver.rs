@@ -231,6 +231,7 @@ impl Driver {
             has_missing_records: state.records.is_any_missing(),
             has_recorded_trouble: state.shared.open().any(is_trouble),
             has_gateways: self.reads_records() && !topology::gateways().is_empty(),
+            has_lost_gateways: !self.operator.gateways.read_untracked().lost.is_empty(),
             has_absences: follows_maintenance && has_absences,
             knows_maintenance: cluster.overview().read().current.filter(|_| follows_maintenance),
         }
@@ -289,6 +290,7 @@ impl Driver {
                 let blind = self.state.read_value().records.without_nodes();
                 publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer, &blind));
             }
+            Task::LostGateways => api.client().probe_unreachable_gateways(),
             Task::Absences => {
                 let answer = api.absences().await;
                 still_current()?;

@@ -143,6 +143,12 @@ impl Client {
         self.0.driver.gateways().down_origins()
     }
 
+    /// Asks the [unreachable gateways](Self::unreachable_gateways) whether they are back. Without requests, that is done only every 10 s.
+    #[doc(hidden)]
+    pub fn probe_unreachable_gateways(&self) {
+        self.0.driver.gateways().probe_those_down();
+    }
+
     /// Returns when a gateway last responded as itself, and not a proxy in its place.
     #[doc(hidden)]
     pub fn gateway_sighted_at(&self) -> Option<failover::Timestamp> {

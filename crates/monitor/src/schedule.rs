@@ -26,6 +26,8 @@ pub enum Task {
     MissingRecords,
     /// A request for what the page's gateway knows about the others.
     Gateways,
+    /// A probe of each gateway that the page cannot reach.
+    LostGateways,
     /// A request for the progress of maintenance.
     Absences,
 }
@@ -57,6 +59,7 @@ pub struct Demand {
     /// The gateways have an open incident other than a maintenance that goes on.
     pub has_recorded_trouble: bool,
     pub has_gateways: bool,
+    pub has_lost_gateways: bool,
     /// The cluster can say how far a node is in leaving or returning.
     pub has_absences: bool,
     /// A node that would know whether another one was taken out of service.
@@ -301,6 +304,12 @@ impl Schedule {
         let ask_every = if is_calm || demand.every.is_none() { demand.every } else { read_every };
         if demand.has_gateways && demand.is_visible && self.is_due(Task::Gateways, ask_every, now) {
             tasks.push(Task::Gateways);
+        }
+
+        // A quick restart must not be displayed and recorded as an outage that lasts until the next round.
+        let is_watching = demand.is_visible && status.sight == Sight::Clear;
+        if demand.has_lost_gateways && is_watching && self.is_due(Task::LostGateways, Some(ASK_CLOSELY), now) {
+            tasks.push(Task::LostGateways);
         }
 
         // "Safe to stop" must not outlast its evidence, so this goes on while the refresh is off.

@@ -111,6 +111,11 @@ impl Gateways {
         self.read(|list| list.is_up(gateway))
     }
 
+    /// Probes the gateways that are down, without waiting for their next turn.
+    pub fn probe_those_down(&self) {
+        self.start_routine_probes(self.read(|list| list.down().collect()));
+    }
+
     /// Resolves when the gateway is down while another one is up.
     pub async fn wait_until_down(&self, gateway: usize) {
         self.wait_until(|list| list.state(gateway) == GatewayState::Down && list.is_any_up()).await;
@@ -202,8 +207,7 @@ impl Gateways {
 
         if down_after < down_before {
             // The fault may have been that of this device's network, in which case the others are back too.
-            let still_down = self.read(|list| list.down().collect());
-            self.start_routine_probes(still_down);
+            self.probe_those_down();
         }
         if down_after != down_before {
             (self.0.on_change)();

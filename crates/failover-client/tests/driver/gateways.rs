@@ -349,3 +349,18 @@ fn the_way_around_a_partition_stays_with_its_node_when_the_list_is_reordered() {
     let (result, took_ms, _) = write(&mut stage, Repeat::Never);
     assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
 }
+
+#[test]
+fn a_lost_gateway_is_found_again_as_soon_as_that_is_asked_for() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], always(REFUSED));
+    stage.run(stage.api.perform_health_check());
+    stage.advance(5_000);
+    stage.script_url(GATEWAYS[0], Rc::new(working));
+    stage.advance(100);
+    assert_eq!(stage.api.unreachable_gateways(), [GATEWAYS[0]]);
+
+    stage.api.probe_unreachable_gateways();
+    stage.advance(100);
+    assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
+}

@@ -224,6 +224,15 @@ fn the_gateways_are_asked_about_each_other_every_two_seconds_while_something_is_
     assert_eq!(counts(&mut page, 10, [Task::Gateways]), [5]);
 }
 
+/// Regression test: a restart that had taken no time was listed as an outage of 8 s.
+#[test]
+fn a_gateway_that_the_page_has_lost_is_probed_every_second_although_all_else_is_calm() {
+    for (has_lost_gateways, probes) in [(false, 0), (true, 10)] {
+        let mut page = settled(3, |demand| demand.has_lost_gateways = has_lost_gateways);
+        assert_eq!(counts(&mut page, 10, [Task::LostGateways]), [probes]);
+    }
+}
+
 #[test]
 fn a_gateway_that_has_not_answered_is_asked_as_often_as_the_others_and_apart_from_them() {
     for (has_missing_records, asked) in [(false, 0), (true, 6)] {
