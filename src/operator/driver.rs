@@ -102,7 +102,11 @@ impl Driver {
             let list = lists.get();
             operator.cluster.track();
             let demand = self.demand();
-            let own = [Observation::Sight(self.sight()), Observation::Read(operator.has_read.get())];
+            let own = [
+                Observation::Sight(self.sight()),
+                Observation::Visible(self.visible.get()),
+                Observation::Read(operator.has_read.get()),
+            ];
             untrack(|| {
                 if list != self.state.read_value().list {
                     self.begin_list(list);

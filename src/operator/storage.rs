@@ -29,7 +29,7 @@ const NAME: &str = "vcube.incidents";
 /// How many incidents are kept, the newest ones. Their age does not count, because the browser's clock may be wrong.
 const MOST_KEPT: usize = 2_000;
 /// A shorter time without a watching page is a reload, or a look at another tab.
-pub(super) const SHORTEST_GAP_MS: u64 = 10_000;
+pub(super) const SHORTEST_GAP_MS: u64 = monitor::SHORTEST_SLEEP.as_millis() as u64;
 
 /// A handle, which is `Copy`.
 #[derive(Clone, Copy)]

@@ -3,11 +3,13 @@
 use failover::{Duration, Timestamp};
 
 use crate::Sight;
-use crate::policy::{ASLEEP_AFTER, CALENDAR_LEAP, FIRST_LOOK, OPENS_WITHIN, RECONNECTS_WITHIN};
+use crate::policy::{FIRST_LOOK, OPENS_WITHIN, RECONNECTS_WITHIN, SHORTEST_SLEEP, THROTTLED_FOR};
 
 #[derive(Debug)]
 pub struct Lookout {
     pub sight: Sight,
+    /// It is a visible page, whose timers run on time.
+    pub is_visible: bool,
     /// When the observer started, or last was blind.
     pub sighted: Timestamp,
     /// When it last told the monitor anything.
@@ -23,6 +25,7 @@ impl Lookout {
     pub const fn new(now: Timestamp) -> Self {
         Self {
             sight: Sight::Clear,
+            is_visible: false,
             sighted: now,
             now,
             reconnects_until: now,
@@ -33,14 +36,15 @@ impl Lookout {
 
     /// Moves on to this time, and returns whether the observer has been blind or asleep since the last.
     pub fn advance(&mut self, now: Timestamp) -> bool {
-        let before = std::mem::replace(&mut self.now, now);
-        self.sight != Sight::Clear || now.since(before) > ASLEEP_AFTER
+        let silent_for = now.since(std::mem::replace(&mut self.now, now));
+        let has_slept = if self.is_visible { silent_for >= SHORTEST_SLEEP } else { silent_for > THROTTLED_FOR };
+        self.sight != Sight::Clear || has_slept
     }
 
     /// Takes what the calendar clock shows, and returns whether that reveals a sleep.
     pub fn read_calendar(&mut self, ms: u64) -> bool {
         let lead = Timestamp::from_millis(ms).since(self.now);
-        self.calendar_lead.replace(lead).is_some_and(|before| lead >= before + CALENDAR_LEAP)
+        self.calendar_lead.replace(lead).is_some_and(|before| lead >= before + SHORTEST_SLEEP)
     }
 
     /// Records that the observer reaches nothing at this moment.

@@ -107,6 +107,7 @@ impl Monitor {
     fn observe(&mut self, observation: Observation, now: Timestamp) {
         match observation {
             Observation::Sight(sight) => self.lookout.sight = sight,
+            Observation::Visible(is_visible) => self.lookout.is_visible = is_visible,
             Observation::Calendar(ms) => {
                 if self.lookout.read_calendar(ms) {
                     self.interrupt(now);

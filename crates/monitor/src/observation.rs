@@ -24,6 +24,8 @@ pub enum Observation {
     /// Whether the last of a page's regular reads has succeeded. It holds until the next such observation.
     Read(bool),
     Sight(Sight),
+    /// Whether a page is visible. It holds until the next such observation.
+    Visible(bool),
     /// What the calendar clock shows, in milliseconds. On some systems, only that one goes on while the machine sleeps.
     Calendar(u64),
 }

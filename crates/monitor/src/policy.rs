@@ -40,10 +40,10 @@ pub const DISPUTED_FOR: Duration = secs(4);
 pub const RECONNECTS_WITHIN: Duration = secs(5);
 /// On a slow machine, all nodes may seem to time out while a page opens.
 pub const OPENS_WITHIN: Duration = secs(10);
-/// An observer that is silent for longer was asleep. A hidden page runs its timers once a minute.
-pub const ASLEEP_AFTER: Duration = secs(90);
-/// It was asleep too if its calendar clock has gained this much on the steady one.
-pub const CALENDAR_LEAP: Duration = secs(10);
+/// An observer was asleep if it has been silent for this time, or its calendar clock has gained this much on the steady one.
+pub const SHORTEST_SLEEP: Duration = secs(10);
+/// A page that is not visible runs its timers once a minute, and so may be silent for this time.
+pub const THROTTLED_FOR: Duration = secs(90);
 
 /// A node whose checks time out is down after this time, unless it turns out to answer late.
 pub const SILENT_FOR: Duration = secs(2);

@@ -127,13 +127,16 @@ fn a_node_may_lack_two_hundred_entries_to_lead_and_the_one_that_lacks_fewer_is_p
     assert_eq!(observer.status().successor(&[0]), Err(Obstacle::Leads));
 }
 
+/// Regression test: a stop that had ended during a sleep of half a minute was found again, and its end was taken for seen.
 #[test]
 fn what_was_known_before_the_machine_slept_no_longer_counts() {
-    for (seconds, contact) in [(90, Contact::Steady), (91, Contact::Unchecked)] {
+    for (is_visible, seconds, has_slept) in [(false, 90, false), (false, 91, true), (true, 9, false), (true, 10, true)]
+    {
         let mut observer = Observer::settled();
+        observer.monitor.handle([Observation::Visible(is_visible)], observer.now);
         observer.monitor.handle([], observer.now + Duration::from_secs(seconds));
 
-        assert_eq!(observer.status().nodes[0].contact, contact);
+        assert_eq!(observer.status().nodes[0].contact, if has_slept { Contact::Unchecked } else { Contact::Steady });
     }
 }
 
