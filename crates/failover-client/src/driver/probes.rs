@@ -1,6 +1,7 @@
 //! Sends the probes (health checks) that the core asks for, and the check of the page's own origin, which shows whether
 //! this device has a network at all.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use failover::{AttemptId, Check, Event, HealthReport, NodeId, Reply};
@@ -43,6 +44,14 @@ impl Driver {
         let headers = if is_foreign { Vec::new() } else { self.0.header_rules.extra.pairs().collect() };
         let mut request = Request::health_check(address::at(node_url, &self.0.protocol.health_path), headers);
         request.accepts_opaque_response = self.0.protocol.is_health_path_guessed;
+        if let Some(joined) = self.0.core.borrow().cluster().cloned() {
+            let classify = Rc::clone(&self.0.protocol.classify_health);
+            request.names_other_cluster = Some(Rc::new(move |response| {
+                let (_, report) = classify(response, true);
+                report.and_then(|report| report.cluster_id).is_some_and(|cluster| cluster != joined)
+            }));
+        }
+        let is_compared = request.names_other_cluster.is_some();
 
         let driver = self.clone();
         let pending_response =
@@ -50,7 +59,21 @@ impl Driver {
 
         let node_url = Arc::from(node_url);
         self.spawn_request(probe, pending_response, move |driver, result| {
-            driver.finish_probe(probe, node, node_url, result)
+            driver.finish_probe(probe, node, node_url, result);
+            if !is_compared && driver.0.gateways.are_configured() {
+                driver.probe_foreign_nodes();
+            }
+        });
+    }
+
+    /// The first probes are sent before the page knows its cluster, and so have not looked for a gateway that leads there.
+    fn probe_foreign_nodes(&self) {
+        self.command(|core, now| {
+            for index in 0..core.len() {
+                if core.node_at(index).is_some_and(|node| core.is_foreign(node)) {
+                    core.ask_for_probe_of(index, now);
+                }
+            }
         });
     }
 

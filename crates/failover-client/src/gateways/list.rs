@@ -1,6 +1,6 @@
 //! The state of each gateway, and the order in which a request tries them. Nothing here reads a clock.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use failover::{Duration, NodeUrl, Timestamp};
@@ -76,6 +76,8 @@ pub(super) struct GatewayList {
     listed: Vec<usize>,
     /// For each node: the gateway through which it last left a health check unanswered, or which alone could not reach it.
     silent_through: BTreeMap<NodeUrl, usize>,
+    /// Each node with the gateways through which another cluster has answered its last health check there.
+    misleading: BTreeSet<(NodeUrl, usize)>,
 }
 
 impl GatewayList {
@@ -145,6 +147,22 @@ impl GatewayList {
     /// Lets the requests to a node begin at the gateway after this one.
     pub fn avoid_for(&mut self, node: &NodeUrl, gateway: usize) {
         self.silent_through.insert(node.clone(), gateway);
+    }
+
+    /// Records whether another cluster has answered the health check of a node through a gateway.
+    pub fn record_cluster(&mut self, node: &NodeUrl, gateway: usize, is_other: bool) {
+        if is_other {
+            self.misleading.insert((node.clone(), gateway));
+        } else {
+            self.misleading.remove(&(node.clone(), gateway));
+        }
+    }
+
+    /// Returns whether a gateway leads to another cluster in place of a node, while one that is up is not known to. If all do, the
+    /// node itself has changed, and the core decides whether to use it.
+    pub fn is_misleading(&self, node: &NodeUrl, gateway: usize) -> bool {
+        let misleads = |gateway: usize| self.misleading.contains(&(node.clone(), gateway));
+        misleads(gateway) && self.listed.iter().any(|other| self.is_up(*other) && !misleads(*other))
     }
 
     /// Returns the first of `gateways` that is up.

@@ -21,7 +21,7 @@ const FIRST_PROXY_STATUS: u16 = 502;
 /// How often a request is sent again to one address at which a gateway does not list its node.
 const MAX_RESENDS: u32 = 4;
 
-/// An error with which a gateway responds in place of a node.
+/// What a gateway responds with in place of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum GatewayError {
     /// It is full, and has not passed the request on.
@@ -30,6 +30,8 @@ pub(super) enum GatewayError {
     NotListed,
     /// Its connection to the node has failed, which may be the fault of either.
     NodeUnreachable,
+    /// It has passed a health check on to a node of another cluster. Its address for the node may be wrong.
+    OtherCluster,
     /// It does not say whose it is. A proxy in front of a dead gateway responds like that, and so does one in front of a dead node.
     Anonymous,
 }
@@ -64,6 +66,10 @@ impl Forwarding {
     /// Returns whether the gateway has said that it has not passed the request on.
     fn was_rejected(&self) -> bool {
         matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
+    }
+
+    fn has_error(&self, error: GatewayError) -> bool {
+        matches!(self, Self::Responded(_, own) if *own == Some(error))
     }
 
     /// Returns whether the gateway has given no response of its own.
@@ -153,7 +159,7 @@ impl Gateways {
 
         let may_resend = request.resend != Resend::Never;
         let is_write = request.resend != Resend::Read;
-        let mut untried = self.read(|list| list.order_for(destination.node.as_ref(), destination.position));
+        let mut untried = self.gateways_for(&request, &destination);
         let mut may_confirm_unreachable = may_resend;
         let mut may_have_reached_node = false;
         let mut blind_gateway = None;
@@ -190,8 +196,13 @@ impl Gateways {
                 }
             };
 
-            last_gateway = Some(gateway);
-            last_forwarding = forwarding;
+            // A node that is dead at one gateway does not belong to another cluster because a second one leads there.
+            let tells_less = forwarding.has_error(GatewayError::OtherCluster)
+                && last_forwarding.has_error(GatewayError::NodeUnreachable);
+            if !tells_less {
+                last_gateway = Some(gateway);
+                last_forwarding = forwarding;
+            }
             if !tries_next_gateway {
                 break;
             }
@@ -202,12 +213,22 @@ impl Gateways {
         (last_forwarding.into_result(is_write && may_have_reached_node), last_gateway)
     }
 
+    /// Returns the gateways that a request may try, in their order. A health check has no token, and may find that a way is right again.
+    fn gateways_for(&self, request: &Request, destination: &Destination) -> Vec<usize> {
+        let list = self.0.list.borrow();
+        let mut gateways = list.order_for(destination.node.as_ref(), destination.position);
+        if let Some(node) = destination.node.as_ref().filter(|_| !request.is_health_check) {
+            gateways.retain(|gateway| !list.is_misleading(node, *gateway));
+        }
+        gateways
+    }
+
     /// Returns what may have kept the node's answer from arriving through a gateway; `None` if the result stands.
     async fn find_obstacle(&self, gateway: usize, forwarding: &Forwarding, is_write: bool) -> Option<Obstacle> {
         if forwarding.was_rejected() || matches!(forwarding, Forwarding::Abandoned) {
             return Some(Obstacle::Declined);
         }
-        if matches!(forwarding, Forwarding::Responded(_, Some(GatewayError::NodeUnreachable))) {
+        if forwarding.has_error(GatewayError::NodeUnreachable) || forwarding.has_error(GatewayError::OtherCluster) {
             return Some(Obstacle::Way);
         }
         if !forwarding.is_anonymous() {
@@ -322,7 +343,15 @@ impl Gateways {
 
         let gateway_error = self.record_response(gateway, &incoming.head, destination);
         self.report_list_version(&incoming.head, gateway_error, destination);
-        Ok((incoming, gateway_error))
+
+        let check = request.names_other_cluster.as_ref().zip(destination.node.as_ref());
+        let Some((names_other_cluster, node)) = check.filter(|_| incoming.head.status < 300) else {
+            return Ok((incoming, gateway_error));
+        };
+        let response = incoming.read(request.max_body_bytes, None).await?;
+        let is_other = names_other_cluster(&response);
+        self.0.list.borrow_mut().record_cluster(node, gateway, is_other);
+        Ok((response.into(), is_other.then_some(GatewayError::OtherCluster)))
     }
 
     /// Records what a response shows about its gateway, and returns the error if it is not the node's own.

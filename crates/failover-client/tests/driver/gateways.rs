@@ -364,3 +364,53 @@ fn a_lost_gateway_is_found_again_as_soon_as_that_is_asked_for() {
     stage.advance(100);
     assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
 }
+
+/// Returns the script of a gateway whose addresses lead to another cluster.
+fn staging() -> Script {
+    always(json(200, r#"{"status":"UP","features":["idempotency-key"],"clusterId":"staging"}"#))
+}
+
+fn foreign_nodes(stage: &Stage) -> usize {
+    stage.api.snapshot().nodes.iter().filter(|node| node.foreign).count()
+}
+
+/// Regression test: the page went on asking through that gateway, and did without a sound node for as long as it was open.
+#[test]
+fn a_node_is_reached_around_a_gateway_that_leads_to_another_cluster() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], staging());
+    stage.run(stage.api.perform_health_check());
+    assert_eq!(foreign_nodes(&stage), 0);
+
+    let (result, _, copies) = write(&mut stage, Repeat::Never);
+    assert!(result.is_ok() && copies.iter().all(|copy| copy.url().starts_with(GATEWAYS[1])), "{copies:?}");
+}
+
+#[test]
+fn a_dead_node_is_down_and_its_calls_do_not_go_on_to_a_gateway_that_leads_to_another_cluster() {
+    let mut stage = stage();
+    let without_nodes = always(json(502, r#"{"error":"node_unreachable"}"#));
+    [0, 2].iter().for_each(|gateway| stage.script_url(GATEWAYS[*gateway], without_nodes.clone()));
+    stage.script_url(GATEWAYS[1], staging());
+    stage.run(stage.api.perform_health_check());
+    assert_eq!(foreign_nodes(&stage), 0);
+
+    let (result, _, copies) = write(&mut stage, Repeat::WithKey);
+    assert!(result.is_err() && copies.iter().all(|copy| !copy.url().starts_with(GATEWAYS[1])), "{copies:?}");
+}
+
+#[test]
+fn a_cluster_that_all_gateways_lead_to_is_foreign_until_the_operator_chooses_it() {
+    let mut stage = stage();
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, staging()));
+    stage.run(stage.api.perform_health_check());
+    assert_eq!(foreign_nodes(&stage), 3);
+
+    assert_eq!(stage.api.follow_cluster(0), Ok(()));
+    assert!(write(&mut stage, Repeat::Never).0.is_ok());
+}
+
+#[test]
+fn a_page_that_opens_goes_around_a_gateway_that_leads_to_another_cluster_at_once() {
+    assert_eq!(foreign_nodes(&stage_with([Rc::new(working), staging(), Rc::new(working)])), 0);
+}
