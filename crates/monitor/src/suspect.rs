@@ -40,7 +40,7 @@ pub struct Suspect {
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     /// When it last failed an attempt for which a contrast could not be had. That delays its clearing here, but is no news for others.
-    doubted_at: Timestamp,
+    doubted_at: Option<Timestamp>,
     /// When any attempt last failed there.
     tried_at: Timestamp,
     is_blamed: bool,
@@ -80,6 +80,11 @@ impl Suspect {
         self.witness == Witness::Own
     }
 
+    /// Returns whether it had only just failed an attempt `at` this time, of which the other gateways cannot know.
+    pub fn was_in_doubt(&self, at: Timestamp) -> bool {
+        self.doubted_at.is_some_and(|doubted_at| at < doubted_at + STABLE_AFTER)
+    }
+
     /// Returns whether it has only the word of another gateway, which is the one to see the node recover.
     pub fn is_hearsay(&self) -> bool {
         self.witness == Witness::Other
@@ -106,7 +111,7 @@ impl Suspect {
         if !self.is_known_to_fail() {
             self.failed_at = now;
         } else if are_parted && !self.is_hearsay() {
-            self.doubted_at = now;
+            self.doubted_at = Some(now);
         }
     }
 
@@ -189,7 +194,7 @@ impl Suspect {
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
     pub fn is_cleared(&self, now: Timestamp) -> bool {
-        let calm_for = now.since(self.failed_at.max(self.doubted_at));
+        let calm_for = now.since(self.failed_at.max(self.doubted_at.unwrap_or_default()));
         (self.has_served_in_a_row(now) && !self.relapses.recurs())
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER

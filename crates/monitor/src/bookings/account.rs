@@ -109,9 +109,11 @@ impl Ledger {
             return;
         }
 
+        let suspect = self.suspects.get(&node);
         match verdict.standing {
             Standing::Blamed => self.suspects.entry(node).or_default().blame(verdict.at),
-            Standing::Restarted if self.suspects.get(&node).is_some_and(Suspect::was_seen_to_fail) => return,
+            Standing::Restarted if suspect.is_some_and(Suspect::was_seen_to_fail) => return,
+            Standing::Cleared if suspect.is_some_and(|suspect| suspect.was_in_doubt(verdict.at)) => return,
             Standing::Restarted | Standing::Cleared => {
                 self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
             }
