@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS};
+use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS};
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
@@ -210,6 +210,13 @@ impl Ledger {
     pub fn note_own_success(&mut self, at: Timestamp) {
         self.succeeded_here_at = Some(at);
         self.note_sent_here(at);
+        self.hear_of_success(at);
+    }
+
+    /// Continues the last booking of an earlier run, which was confirmed `at` this time. It may have been made seconds before.
+    pub fn resume_success(&mut self, at: Timestamp) {
+        self.succeeded_here_at = Some(at);
+        self.note_sent_here(at.saturating_sub(ANSWERS_WITHIN));
         self.hear_of_success(at);
     }
 

@@ -170,7 +170,7 @@ impl Observer {
             }
             // Another gateway may resume failures that this one has seen end.
             if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
-                self.run.ledger.note_own_success(at);
+                self.run.ledger.resume_success(at);
             }
         }
         self.run.reviewed = now;

@@ -95,7 +95,7 @@ impl Gateway {
         let open = if now.since(self.reviewed) < 60 * SECOND { self.publish(&keys(cluster)).open } else { Vec::new() };
         let (monitor, mut ledger) = status_record::resume(&open, self.reviewed, cluster.nodes().len(), now);
         if let Some(at) = self.ledger.succeeded_here_at() {
-            ledger.note_own_success(at);
+            ledger.resume_success(at);
         }
 
         let ended = Some(calendar_ms(self.reviewed) + 1);

@@ -247,3 +247,20 @@ fn a_booking_disproves_a_stop_at_any_gateway_only_if_it_was_sent_after_the_loss_
         assert_eq!(all.map(|status| status.is_stopped()), [is_stopped; 3]);
     }
 }
+
+#[test]
+fn a_confirmation_that_was_held_up_disproves_no_stop_after_the_restart_of_its_gateway_either() {
+    let mut page = after(0, &[]);
+    (page.cluster.is_terse, page.is_night) = (true, true);
+    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.pass(20);
+    let before = page.now;
+    page.cluster.defects.extend([(1, Killed), (2, Killed)]);
+    page.pass(4);
+    page.gateways[0].confirm(before, page.now);
+    page.pass(5);
+
+    page.gateways[0].restart(&page.cluster, page.now);
+    page.pass(10);
+    assert!(page.gateways[1].status().is_stopped());
+}
