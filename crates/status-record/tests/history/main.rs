@@ -1,6 +1,7 @@
 //! The history that follows from several records. Times are in seconds, and the present is 1,000.
 
 mod browser;
+mod disproof;
 mod outdated;
 mod replica;
 mod stops;
