@@ -36,7 +36,7 @@ fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
 
     let until = stop.span().end.min(own.heard_at);
     let inner = stop.began.saturating_add(CONFIRMED_WITHIN_MS)..until.saturating_sub(OUTAGE_CLEARS_WITHIN_MS);
-    if inner.is_empty() || !booked.overlaps(inner.clone()) || has_seen_node_return(stop, &inner, own) {
+    if inner.is_empty() || !booked.overlaps(inner.clone()) || has_seen_node_return(stop, inner.end, own) {
         return Spans::default();
     }
 
@@ -47,9 +47,10 @@ fn of_stop(stop: &Incident, own: &Witness, all: &[Witness]) -> Spans {
     booked.gaps(stop.span()).iter().filter(is_outage).collect::<Spans>().gaps(stop.span())
 }
 
-/// Returns whether a gateway has gone on hearing some nodes in a stop, and has seen another return for a moment. That explains the
-/// bookings, so they do not show that its checks were wrong.
-fn has_seen_node_return(stop: &Incident, inner: &Range<u64>, own: &Witness) -> bool {
+/// Returns whether a gateway has gone on hearing some nodes in a stop, and has seen another return for a moment `before` a time.
+/// That explains the bookings, so they do not show that its checks were wrong.
+fn has_seen_node_return(stop: &Incident, before: u64, own: &Witness) -> bool {
+    let inner = stop.began.saturating_add(TOLERANCE_MS)..before;
     let mut runs = own.runs.iter().filter(|run| run.span.contains(&stop.began));
     let has_heard_node = runs.any(|run| run.nodes.iter().any(|node| !stop.subject.contains(node)));
     let has_returned =

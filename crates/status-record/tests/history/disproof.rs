@@ -95,3 +95,11 @@ fn the_bookings_in_a_stop_do_not_disprove_it_if_a_missing_node_has_returned_for_
         [100, 111, 121, 131].map(|began| Entry { nodes: vec![1], ..earlier((Down, began, began + 9), 0, false) });
     assert_eq!(facts(&[&record("a", &[&losses[..], &[stop]].concat(), None)])[0], (Stopped, 100, 140));
 }
+
+#[test]
+fn a_node_that_has_returned_in_the_first_seconds_of_a_stop_explains_the_bookings_after_that_too() {
+    let stop = Entry { nodes: vec![1, 2], ..entry((Stopped, 100, 119), 0, 105..=107) };
+    let losses = [(100, 105), (107, 119)]
+        .map(|(began, ended)| Entry { nodes: vec![1], ..earlier((Down, began, ended), 0, false) });
+    assert_eq!(facts(&[&record("a", &[&losses[..], &[stop]].concat(), None)])[0], (Stopped, 100, 119));
+}
