@@ -106,7 +106,9 @@ impl Witness {
     /// Returns the time within which an entry of a disputed clock lies. That is known if it is of the present run, whose clock the
     /// browser has compared with the others. Without an exact time, nobody can say whether its travellers were served elsewhere.
     fn possible_time_of(&self, entry: &Incident) -> Option<Range<u64>> {
-        let is_of_present_run = self.runs.iter().any(|run| run.span.end == OPEN && run.span.start <= entry.began);
+        // An earlier run whose clock was ahead seems to overlap the present one.
+        let mut runs = self.runs.iter().filter(|run| run.span.contains(&entry.began));
+        let is_of_present_run = runs.next().is_some_and(|run| run.span.end == OPEN);
         let drift_ms = self.heard_at.checked_sub(entry.began)? / DRIFTS_BY_ONE_IN;
         let Range { start, end } = entry.span();
         (is_of_present_run && !entry.may_be_lockout())

@@ -417,3 +417,10 @@ fn what_a_gateway_with_a_wrong_clock_has_found_in_its_present_run_is_refuted_unl
         assert_eq!(facts(&[&blind, &sound, &sound]), listed);
     }
 }
+
+#[test]
+fn what_a_clock_has_dated_in_the_future_is_not_taken_for_an_entry_of_the_run_that_reaches_that_time() {
+    let mut corrected = page(&[(Down, 700, 730), (Watched, 601, 800), (Watched, 210, NOW)], 0);
+    corrected.ended[1].clock = Some(Agreement::Disputed);
+    assert_eq!(facts(&[&of_page(corrected), &gateway(&[(Watched, 200, NOW)])]), [(Down, 700, 730)]);
+}
