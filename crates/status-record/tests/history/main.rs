@@ -424,3 +424,10 @@ fn what_a_clock_has_dated_in_the_future_is_not_taken_for_an_entry_of_the_run_tha
     corrected.ended[1].clock = Some(Agreement::Disputed);
     assert_eq!(facts(&[&of_page(corrected), &gateway(&[(Watched, 200, NOW)])]), [(Down, 700, 730)]);
 }
+
+#[test]
+fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_is_slow() {
+    let (slow, refused) =
+        (gateway(&[(Watched, 1, NOW), (Slow, 100, 200)]), gateway(&[(Watched, 1, NOW), (Unreported, 50, NOW)]));
+    assert_eq!(facts(&[&slow, &refused]), [(Slow, 100, 200)]);
+}
