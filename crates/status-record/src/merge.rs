@@ -41,7 +41,10 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     for account in accounts {
         let first = spans.partition_point(|span| span.end <= account.began);
         for place in (first..spans.len()).take_while(|place| spans[*place].start < account.span().end) {
-            parts[place].push(account);
+            // Two gateways do not agree to the millisecond, unless one has started with a copy of the other's record.
+            if !parts[place].contains(&account) {
+                parts[place].push(account);
+            }
         }
     }
 

@@ -87,7 +87,8 @@ fn own((kind, began, ended): Fact, note: &str) -> Incident {
 #[test]
 fn one_outage_is_one_event_with_the_attempts_of_all_gateways_although_a_clock_is_wrong() {
     let seen = [(Watched, 1, NOW), (Stopped, 100, 137)];
-    let all = [&with_clock(&seen, 300), &gateway(&seen), &gateway(&[seen[0], (Stopped, 101, 138)])];
+    let all =
+        [&with_clock(&seen, 300), &gateway(&[seen[0], (Stopped, 101, 137)]), &gateway(&[seen[0], (Stopped, 101, 138)])];
     assert_eq!(facts(&all), [(Stopped, 100, 137)]);
     assert_eq!(history(&all).incidents[0].failed_attempts, 15);
 }
@@ -430,4 +431,12 @@ fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_is_slo
     let (slow, refused) =
         (gateway(&[(Watched, 1, NOW), (Slow, 100, 200)]), gateway(&[(Watched, 1, NOW), (Unreported, 50, NOW)]));
     assert_eq!(facts(&[&slow, &refused]), [(Slow, 100, 200)]);
+}
+
+/// Regression test: a gateway was rebuilt from the image of another, and all failed attempts of the past were counted twice.
+#[test]
+fn the_attempts_in_the_copy_of_a_record_are_not_counted_again() {
+    let original = gateway(&[(Stopped, 100, 137), (Watched, 1, NOW)]);
+    let copy = gateway(&[(Stopped, 100, 137), (Watched, 1, 500), (Watched, 510, NOW)]);
+    assert_eq!(history(&[&original, &copy]).incidents[0].failed_attempts, 5);
 }
