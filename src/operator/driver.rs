@@ -328,10 +328,12 @@ impl Driver {
         if !self.has_list(list) {
             return;
         }
-        self.take_records(records.clone());
+        if !self.operator.focus.read().contains(&Focus::History) {
+            return self.take_records(records);
+        }
 
-        let wants_history = self.operator.focus.read().contains(&Focus::History);
-        if wants_history && records.load_earlier().await && self.has_list(list) {
+        self.take_records(records.clone());
+        if records.load_earlier().await && self.has_list(list) {
             self.take_records(records);
         }
     }

@@ -121,7 +121,7 @@ impl Tracks {
     fn failing_calls(&self, node: usize, diagnosis: &Diagnosis<'_>) -> (Source, Finding) {
         match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
             (Finding::Present(Fault::FailingCalls(Failing::Calls)), None)
-                if self.reports_to_gateway(node, diagnosis) =>
+                if self.fails_only_from_here(node, diagnosis) =>
             {
                 (Source::Own, Finding::Present(Fault::FailingCalls(Failing::CallsFromHere)))
             }
@@ -133,7 +133,7 @@ impl Tracks {
 
     /// Returns whether a node that has long failed this page's requests gives its report to a gateway. Once the report arrives here
     /// too, the page goes on avoiding the node for a while.
-    fn reports_to_gateway(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+    fn fails_only_from_here(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
         let Some(problem) = self.nodes[node].failing_calls.problem() else { return false };
         let is_known = problem.fault == Fault::FailingCalls(Failing::CallsFromHere);
         let is_contrast =

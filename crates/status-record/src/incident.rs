@@ -6,6 +6,7 @@ use failover::{FailureReason, Timestamp};
 use monitor::{Bookings, ByRead, FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
 use serde::{Deserialize, Serialize};
 
+use crate::recorder::calendar_ms;
 use crate::witness::{FINDS_ALL_WITHIN_MS, narrowed};
 use crate::{Agreement, OPEN, Spans, Timeline};
 
@@ -265,7 +266,7 @@ impl Incident {
     /// Returns what a gateway sees of the nodes with these `keys`. By that, the merge tells what it would have noticed.
     pub fn of_sight(status: &Status, keys: &[String], now: Timestamp, now_ms: u64) -> Vec<Self> {
         let unreported = keys.iter().zip(&status.nodes).filter_map(|(key, node)| {
-            let began = now_ms.saturating_sub(now.since(node.unreported_since?).as_millis() as u64);
+            let began = calendar_ms(node.unreported_since?, now, now_ms);
             Some(Self::new(Kind::Unreported, vec![key.clone()], began))
         });
         Self::of_leader(status, keys, now_ms).into_iter().chain(unreported).collect()

@@ -46,7 +46,7 @@ pub struct Moment<'a> {
 
 impl Moment<'_> {
     fn ms(&self, at: Timestamp) -> u64 {
-        self.now_ms.saturating_sub(self.now.since(at).as_millis() as u64)
+        calendar_ms(at, self.now, self.now_ms)
     }
 
     fn booked_ms(&self) -> Option<u64> {
@@ -68,6 +68,11 @@ impl Moment<'_> {
             timeline.note_success(began, at);
         }
     }
+}
+
+/// Returns the time of a moment of the steady clock on a calendar clock that shows `now_ms` `now`.
+pub(crate) fn calendar_ms(at: Timestamp, now: Timestamp, now_ms: u64) -> u64 {
+    now_ms.saturating_sub(now.since(at).as_millis() as u64)
 }
 
 #[derive(Debug, Default)]
