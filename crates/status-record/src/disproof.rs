@@ -7,7 +7,7 @@ use std::ops::Range;
 use crate::incident::{STATUS, STOPS, TOLERANCE_MS, Topic};
 use crate::recorder::STOP_CLEARS_WITHIN_MS;
 use crate::successes::Successes;
-use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into};
+use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into, narrowed};
 use crate::{Impact, Incident, Kind, Spans};
 
 /// Bookings may succeed for this long before the checks show that an outage is over.
@@ -106,17 +106,19 @@ fn with_edges(time: &Range<u64>, blindness: &Range<u64>, loss: &Incident) -> Ran
 }
 
 /// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One
-/// with bookings of its own need only fall into that time. This needs neither a timeline nor the record of the other.
+/// with bookings of its own need only fall into that time. This needs neither a timeline nor the record of the other, but a timeline
+/// shows whether they have booked only after the stop.
 pub(crate) fn refute_stops(incidents: &mut [Incident]) {
     let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
     let losses: Vec<_> = losses.map(Incident::span).collect();
 
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
+        let may_have_booked = stop.timeline.is_none() || stop.booked_times().overlaps(narrowed(stop.span()));
         let has_caused_it = |loss: &Range<u64>| {
             let is_within = falls_into(&stop.span(), loss.clone());
             let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
-            is_as_long || (is_within && stop.impact == Impact::Continued)
+            (is_as_long && may_have_booked) || (is_within && stop.impact == Impact::Continued)
         };
         stop.is_refuted = losses.iter().any(has_caused_it);
     }

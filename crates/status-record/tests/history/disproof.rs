@@ -103,3 +103,17 @@ fn a_node_that_has_returned_in_the_first_seconds_of_a_stop_explains_the_bookings
         .map(|(began, ended)| Entry { nodes: vec![1], ..earlier((Down, began, ended), 0, false) });
     assert_eq!(facts(&[&record("a", &[&losses[..], &[stop]].concat(), None)])[0], (Stopped, 100, 119));
 }
+
+/// Regression test: a partition of all sites had healed in two steps, and the bookings in between took its stop off the list.
+#[test]
+fn the_bookings_after_a_stop_do_not_disprove_it_although_a_node_is_missed_for_a_moment_longer() {
+    let loss = Entry { nodes: vec![2], refuted: true, ..earlier((Down, 100, 144), 0, true) };
+    let listed = |booked: &[u64]| {
+        let stop = Entry { nodes: vec![1, 2], booked: false, ..entry((Stopped, 100, 140), 0, booked.to_vec()) };
+        facts(&[&record("a", &[loss.clone(), stop], None)])
+    };
+    assert_eq!(
+        [listed(&[]), listed(&[100, 139]), listed(&[135])],
+        [vec![(Stopped, 100, 140)], vec![(Stopped, 100, 140)], vec![]]
+    );
+}
