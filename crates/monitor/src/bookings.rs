@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS};
+use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_WITHIN};
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
@@ -133,7 +133,7 @@ pub struct Ledger {
     sent_at: Option<Timestamp>,
     sent_here_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
-    /// When bookings were last known to fail at every node.
+    /// When bookings were last known to fail at every node, or to wait for an election.
     outage_at: Timestamp,
     /// The leader, and since when it is known.
     leader: (Option<Leader>, Timestamp),
@@ -354,22 +354,31 @@ impl Ledger {
         if status.is_stopped() {
             self.streak.excuse();
         }
-        if status.bookings == Bookings::No || self.streak.is_long() {
-            self.outage_at = now;
-        }
         if status.leader != self.leader.0 {
             self.leader = (status.leader, now);
+        }
+        let has_untried_leader = now.since(self.leader.1) < ELECTS_WITHIN && self.succeeded_at <= Some(self.leader.1);
+        let is_electing = !status.can_serve || has_untried_leader;
+        if is_electing || status.bookings == Bookings::No || self.streak.is_long() {
+            self.outage_at = now;
         }
 
         let restarted: Vec<usize> = self.blamed().filter(|node| is_gone(*node, status)).collect();
         self.verdicts
             .extend(restarted.into_iter().map(|node| (node, Verdict { standing: Standing::Restarted, at: now })));
 
-        let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
-        let is_excused = |node: usize| is_electing || has_other_problem(node, status);
-        self.suspects
-            .retain(|node, suspect| !is_gone(*node, status) && (suspect.is_known_to_fail() || !is_excused(*node)));
-        self.repetitions.review(is_excused, now);
+        self.suspects.retain(|node, suspect| {
+            if is_gone(*node, status) {
+                return false;
+            }
+            if suspect.is_known_to_fail() {
+                return true;
+            }
+            // An election explains only the failures around it, or frequent ones would hide a node that fails all the time.
+            !has_other_problem(*node, status)
+                && (!is_electing || suspect.excuse_since(now.saturating_sub(LOSS_SHOWS_WITHIN)))
+        });
+        self.repetitions.review(|node| is_electing || has_other_problem(node, status), now);
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);

@@ -1,14 +1,19 @@
 //! When a node is blamed for failed bookings, and when it is trusted again.
 
+use std::collections::VecDeque;
+
 use failover::Timestamp;
 
-use crate::bookings::Unserved;
+use crate::bookings::{Unserved, remember};
 use crate::policy::{
     COMPARED_WITHIN, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
 };
 use crate::relapses::Relapses;
 use crate::streak::Streak;
 use crate::{Attempt, Outcome, Standing, Verdict};
+
+/// So many contrasts are remembered, which are more than can come within [`FAILING_FOR`].
+const MOST_CONTRASTS: usize = 256;
 
 /// Who has seen a node fail, the weakest witness first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,10 +31,8 @@ enum Witness {
 pub struct Suspect {
     /// Its attempts without a key.
     streak: Streak,
-    /// How many bookings it has failed that another node has then served, and when the first and the last of them were.
-    contrasts: u32,
-    first: Timestamp,
-    last: Timestamp,
+    /// When it has failed bookings that another node has then served.
+    contrasts: VecDeque<Timestamp>,
     /// The answer that the last of them followed.
     followed: Option<Timestamp>,
     /// The seat of any of them was free.
@@ -122,20 +125,23 @@ impl Suspect {
         }
     }
 
+    /// Forgets what an election may explain, which are the failures `since` this time. Returns whether anything remains against it.
+    pub fn excuse_since(&mut self, since: Timestamp) -> bool {
+        self.streak = Streak::default();
+        self.contrasts.retain(|at| *at < since);
+        !self.contrasts.is_empty()
+    }
+
     /// Attempts that began without an answer in between count once, because a moment's failure of all nodes loses them all.
     pub fn contrast(&mut self, failed: &Unserved, was_taken: bool) {
         self.has_failed_free_seat |= !was_taken;
-        if self.contrasts > 0 && failed.follows <= self.followed {
+        if !self.contrasts.is_empty() && failed.follows <= self.followed {
             return;
         }
 
         let at = failed.at;
         self.followed = failed.follows;
-        if self.contrasts == 0 {
-            self.first = at;
-        }
-        self.contrasts += 1;
-        self.last = self.last.max(at);
+        remember(&mut self.contrasts, at, MOST_CONTRASTS);
         self.note_failure(Witness::Own, at);
         // The gateway that has served the booking may say so only after this node has begun to serve again.
         if at < self.served_since {
@@ -162,7 +168,7 @@ impl Suspect {
 
     /// That it finds a seat taken makes up only for failing to say so.
     pub fn find_taken(&mut self, now: Timestamp) {
-        if self.contrasts > 0 && !self.has_failed_free_seat {
+        if !self.contrasts.is_empty() && !self.has_failed_free_seat {
             self.count_served(now);
         }
     }
@@ -176,7 +182,9 @@ impl Suspect {
             self.served = 0;
         }
 
-        let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
+        let last = self.last_contrast();
+        let fails_what_others_serve = self.contrasts.len() >= TELLING_ATTEMPTS as usize
+            && self.contrasts.iter().any(|at| last.since(*at) >= FAILING_FOR);
         let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && !self.has_served_in_a_row(now);
         self.relapses.review(now);
         if is_blamed && !self.is_blamed {
@@ -189,7 +197,11 @@ impl Suspect {
     /// that is blamed on the word of another gateway may fail only there.
     fn has_served_in_a_row(&self, now: Timestamp) -> bool {
         let can_tell = !self.is_blamed || !self.is_hearsay();
-        can_tell && self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
+        can_tell && self.served >= SERVED_IN_A_ROW && now.since(self.last_contrast()) >= COMPARED_WITHIN
+    }
+
+    fn last_contrast(&self) -> Timestamp {
+        self.contrasts.iter().copied().max().unwrap_or_default()
     }
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.

@@ -1,7 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, HealthReport, Timestamp};
-use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome};
+use monitor::{Account, Attempt, Experience, Failing, Leader, Ledger, Outcome};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::observer::Observer;
@@ -434,4 +434,21 @@ fn failures_that_another_gateway_tells_of_only_after_the_repair_are_no_relapses(
         blamed_after(&mut ledger, &page, (at, at), &[(1, Outcome::Succeeded)]);
     }
     assert_eq!(ledger.review(second(40)).unstable_nodes, [].into());
+}
+
+/// Regression test: the leadership moved every 8 s, and "everything was working" while a node failed every booking.
+#[test]
+fn changes_of_the_leader_excuse_only_the_failures_around_them() {
+    let blamed = |fails: fn(u64) -> bool| {
+        let (mut status, mut ledger) = (after(0, &[]).status().clone(), Ledger::default());
+        for at in 0..40 {
+            status.leader = Some(Leader { node: (at / 8 % 2) as usize, term: Some(at / 8), leads: true });
+            let mut attempts = vec![(0, keyed(at, Outcome::Succeeded))];
+            attempts.extend(fails(at).then_some((2, keyed(at, Outcome::Failed))));
+            ledger.count(&attempts, &status, second(at));
+            ledger.review(second(at));
+        }
+        Vec::from_iter(ledger.review(second(40)).failing_nodes.into_keys())
+    };
+    assert_eq!([blamed(|_| true), blamed(|at| matches!(at % 8, 0 | 6 | 7))], [vec![2], vec![]]);
 }
