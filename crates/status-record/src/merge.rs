@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use crate::incident::Topic;
+use crate::incident::{TOLERANCE_MS, Topic};
 use crate::refutation::unrefuted_times;
 use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
@@ -100,7 +100,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         ended,
         end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
         found_at: watched_again.filter(|at| *at < span.end),
-        is_time_uncertain: accounts.iter().all(|one| one.is_time_uncertain),
+        is_time_uncertain: is_time_uncertain(&span, accounts),
         failed_attempts: failed().flatten().fold(0, u32::saturating_add),
         has_uncounted_attempts: failed().any(|count| count.is_none()),
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
@@ -111,6 +111,13 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         booked_after_ms: None,
         ..(*best).clone()
     })
+}
+
+/// Returns whether a gateway whose clock was in doubt has recorded an incident alone, or has made it longer.
+fn is_time_uncertain(span: &Range<u64>, accounts: &[&Incident]) -> bool {
+    let certain: Vec<_> = accounts.iter().filter(|one| !one.is_time_uncertain).map(|one| one.span()).collect();
+    certain.is_empty()
+        || (certain.len() < accounts.len() && Spans::from_iter(certain).gaps(span.clone()).total_ms() > TOLERANCE_MS)
 }
 
 fn cause(best: &Incident, accounts: &[&Incident], is_open: bool) -> Option<String> {

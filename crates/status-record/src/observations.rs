@@ -57,7 +57,9 @@ impl History {
                 recorded.recurring_links.insert((one.min(other), one.max(other)));
             }
         }
-        let recurs = |kind| recurs(self.incidents.iter().filter(|one| one.kind == kind), now_ms);
+        // One whose time is uncertain may be another gateway's account of the same occurrence.
+        let recurs =
+            |kind| recurs(self.incidents.iter().filter(|one| one.kind == kind && !one.is_time_uncertain), now_ms);
         recorded.stops_recur = recurs(Kind::Stopped) || recurs(Kind::FailingBookings);
         recorded.unlisted_down_recurs = recurs(Kind::UnlistedDown);
         let last_stop = self.incidents.iter().filter(|one| one.kind.is_of_bookings()).max_by_key(|one| one.began);
