@@ -162,7 +162,7 @@ pub struct Incident {
 
     /// The booking attempts that failed at the gateways meanwhile. Pages repeat them, so they are not people.
     pub failed_attempts: u32,
-    /// Others have failed at a gateway that was blind for longer, and it is not known how many of them in this time.
+    /// It is not known how many have failed in this time at a gateway that was blind for longer, or has lost its record.
     pub has_uncounted_attempts: bool,
     pub impact: Impact,
     /// Of a stop, failing bookings or a lost gateway: when the gateway that recorded it has seen bookings succeed and fail.

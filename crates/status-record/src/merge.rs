@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::refutation::unrefuted_times;
+use crate::successes::outages_seen_by_others;
 use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 
@@ -52,8 +53,18 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     let mut incidents: Vec<Incident> = incidents.collect();
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         name_gateway(stop, &unrefuted, &lockouts);
+        stop.has_uncounted_attempts |= stop.failed_attempts == 0 && is_any_record_missing(stop, witnesses);
     }
     incidents
+}
+
+/// Returns whether a gateway may have run during an incident, and has no record of that time. It may have been that of the travellers.
+fn is_any_record_missing(incident: &Incident, witnesses: &[Witness]) -> bool {
+    witnesses.iter().any(|witness| {
+        let outages = outages_seen_by_others(witness, witnesses).map(Incident::span);
+        let known: Spans = witness.runs.iter().map(|run| run.span.clone()).chain(outages).collect();
+        !known.overlaps(incident.span())
+    })
 }
 
 /// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that

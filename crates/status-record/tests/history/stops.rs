@@ -405,3 +405,15 @@ fn a_stop_in_which_all_nodes_answer_is_refuted_only_by_a_gateway_that_sees_a_lea
         assert_eq!(facts(&[&own, &gateway(&[(Watched, 1, NOW), (Leader, 1, led_until)])]), expected);
     }
 }
+
+/// Regression test: the gateway of the travellers had lost its record, and the spare's said that no attempt had failed.
+#[test]
+fn no_attempt_is_said_to_have_failed_only_if_every_gateway_has_a_record_of_that_time_or_was_missed() {
+    let mut wiped = Replica::of_gateway("b");
+    load(&mut wiped, page(&[(Watched, 500, NOW)], 0), NOW, 0);
+    let lost_attempts =
+        |entries: &[Entry]| history(&[&record("a", entries, None), &wiped]).incidents[0].lost_attempts();
+
+    let (stop, outage) = (entry((Stopped, 100, 150), 0, []), about("b", entry((Gateway, 50, 500), 0, [])));
+    assert_eq!([lost_attempts(&[stop.clone(), outage]), lost_attempts(&[stop])], [Some(0), None]);
+}
