@@ -153,16 +153,20 @@ impl GatewayList {
     pub fn record_cluster(&mut self, node: &NodeUrl, gateway: usize, is_other: bool) {
         if is_other {
             self.misleading.insert((node.clone(), gateway));
-        } else {
-            self.misleading.remove(&(node.clone(), gateway));
+        } else if self.misleading.contains(&(node.clone(), gateway)) {
+            // The node or the page may have changed its cluster, and a check that passes here does not go on to the others.
+            self.misleading.retain(|(known, _)| known != node);
         }
     }
 
-    /// Returns whether a gateway leads to another cluster in place of a node, while one that is up is not known to. If all do, the
-    /// node itself has changed, and the core decides whether to use it.
-    pub fn is_misleading(&self, node: &NodeUrl, gateway: usize) -> bool {
-        let misleads = |gateway: usize| self.misleading.contains(&(node.clone(), gateway));
-        misleads(gateway) && self.listed.iter().any(|other| self.is_up(*other) && !misleads(*other))
+    /// Takes out of `gateways` those that may lead to another cluster in place of a node. If all do, the node itself has changed, and
+    /// the core decides whether to use it.
+    pub fn remove_misleading(&self, node: &NodeUrl, gateways: &mut Vec<usize>) {
+        let misleads = |gateway: &usize| self.misleading.contains(&(node.clone(), *gateway));
+        if self.listed.iter().any(misleads) && !self.listed.iter().all(misleads) {
+            // The page's own origin may be another name of such a gateway.
+            gateways.retain(|gateway| !misleads(gateway) && *gateway != OWN_ORIGIN);
+        }
     }
 
     /// Returns the first of `gateways` that is up.

@@ -218,7 +218,7 @@ impl Gateways {
         let list = self.0.list.borrow();
         let mut gateways = list.order_for(destination.node.as_ref(), destination.position);
         if let Some(node) = destination.node.as_ref().filter(|_| !request.is_health_check) {
-            gateways.retain(|gateway| !list.is_misleading(node, *gateway));
+            list.remove_misleading(node, &mut gateways);
         }
         gateways
     }

@@ -407,10 +407,25 @@ fn a_cluster_that_all_gateways_lead_to_is_foreign_until_the_operator_chooses_it(
     assert_eq!(foreign_nodes(&stage), 3);
 
     assert_eq!(stage.api.follow_cluster(0), Ok(()));
-    assert!(write(&mut stage, Repeat::Never).0.is_ok());
+    stage.run(stage.api.perform_health_check());
+    stage.script_url(GATEWAYS[0], always(REFUSED));
+    assert!(write(&mut stage, Repeat::Never).0.is_ok() && !blames_a_node(&stage));
 }
 
 #[test]
 fn a_page_that_opens_goes_around_a_gateway_that_leads_to_another_cluster_at_once() {
     assert_eq!(foreign_nodes(&stage_with([Rc::new(working), staging(), Rc::new(working)])), 0);
+}
+
+#[test]
+fn a_call_does_not_go_to_a_gateway_that_leads_to_another_cluster_when_the_others_die() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], staging());
+    stage.run(stage.api.perform_health_check());
+    GATEWAYS[1..].iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
+
+    let (.., copies) = write(&mut stage, Repeat::WithKey);
+    let is_of_node_0 = |copy: &&Request| copy.url().contains("/node/0/");
+    let is_sound = |copy: &Request| GATEWAYS[1..].iter().any(|gateway| copy.url().starts_with(gateway));
+    assert!(copies.iter().filter(is_of_node_0).all(is_sound), "{copies:?}");
 }
