@@ -43,7 +43,9 @@ pub struct Suspect {
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     /// When it last failed an attempt for which a contrast could not be had. That delays its clearing here, but is no news for others.
-    doubted_at: Option<Timestamp>,
+    doubted_at: Timestamp,
+    /// That was less than a minute ago.
+    is_in_doubt: bool,
     /// When any attempt last failed there.
     tried_at: Timestamp,
     is_blamed: bool,
@@ -83,9 +85,9 @@ impl Suspect {
         self.witness == Witness::Own
     }
 
-    /// Returns whether it had only just failed an attempt `at` this time, of which the other gateways cannot know.
-    pub fn was_in_doubt(&self, at: Timestamp) -> bool {
-        self.doubted_at.is_some_and(|doubted_at| at < doubted_at + STABLE_AFTER)
+    /// Returns whether it has just failed an attempt of which the other gateways cannot know.
+    pub fn is_in_doubt(&self) -> bool {
+        self.is_in_doubt
     }
 
     /// Returns whether it has only the word of another gateway, which is the one to see the node recover.
@@ -114,7 +116,8 @@ impl Suspect {
         if !self.is_known_to_fail() {
             self.failed_at = now;
         } else if are_parted && !self.is_hearsay() {
-            self.doubted_at = Some(now);
+            self.doubted_at = now;
+            self.is_in_doubt = true;
         }
     }
 
@@ -175,6 +178,7 @@ impl Suspect {
 
     /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.
     pub fn review(&mut self, succeeded_at: Option<Timestamp>, now: Timestamp) {
+        self.is_in_doubt &= now.since(self.doubted_at) < STABLE_AFTER;
         self.streak.review(0, now);
         let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
@@ -206,7 +210,7 @@ impl Suspect {
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
     pub fn is_cleared(&self, now: Timestamp) -> bool {
-        let calm_for = now.since(self.failed_at.max(self.doubted_at.unwrap_or_default()));
+        let calm_for = now.since(self.failed_at.max(self.doubted_at));
         (self.has_served_in_a_row(now) && !self.relapses.recurs())
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER
