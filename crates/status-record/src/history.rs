@@ -17,6 +17,8 @@ pub struct History {
     pub incidents: Vec<Incident>,
     /// The open cuts of links that keep failing. The merge has joined their occurrences.
     pub recurring_links: Vec<Incident>,
+    /// The problems of the cluster that some gateway has recorded again and again.
+    pub recurring_in_one_record: BTreeSet<Kind>,
     /// The nodes that all gateways which answer miss now, although they hear that another one reaches them. That is no incident.
     pub reached_elsewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
@@ -71,6 +73,7 @@ impl History {
         Self {
             incidents,
             recurring_links,
+            recurring_in_one_record: failover::sort::collect(witnesses.iter().flat_map(Witness::recurring_kinds)),
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),

@@ -57,11 +57,8 @@ impl History {
                 recorded.recurring_links.insert((one.min(other), one.max(other)));
             }
         }
-        // One whose time is uncertain may be another gateway's account of the same occurrence.
-        let recurs =
-            |kind| recurs(self.incidents.iter().filter(|one| one.kind == kind && !one.is_time_uncertain), now_ms);
-        recorded.stops_recur = recurs(Kind::Stopped) || recurs(Kind::FailingBookings);
-        recorded.unlisted_down_recurs = recurs(Kind::UnlistedDown);
+        recorded.stops_recur = self.recurs(Kind::Stopped, now_ms) || self.recurs(Kind::FailingBookings, now_ms);
+        recorded.unlisted_down_recurs = self.recurs(Kind::UnlistedDown, now_ms);
         let last_stop = self.incidents.iter().filter(|one| one.kind.is_of_bookings()).max_by_key(|one| one.began);
         recorded.was_last_stop_at_gateway = last_stop.is_some_and(|stop| stop.gateway.is_some());
 
@@ -82,6 +79,13 @@ impl History {
         // That records which can no longer be loaded have no problem says nothing about the present.
         let is_watched = self.watched.iter().any(|span| span.end == OPEN);
         vec![Observation::Bookings(experience), Observation::Recorded(is_watched.then_some(recorded))]
+    }
+
+    /// Returns whether a problem of the cluster has to be expected again. An incident whose time is uncertain may be a second account of
+    /// another, which cannot be so within one record.
+    fn recurs(&self, kind: Kind, now_ms: u64) -> bool {
+        let counts = |one: &&Incident| !one.is_time_uncertain || self.recurring_in_one_record.contains(&kind);
+        recurs(self.incidents.iter().filter(|one| one.kind == kind).filter(counts), now_ms)
     }
 
     /// Returns the nodes that have been watched for long enough to find their absence, and have had no incident meanwhile.

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
 use crate::incident::{TOLERANCE_MS, Topic};
+use crate::recurrence::recurs;
 use crate::{Agreement, Incident, Kind, Machines, OPEN, Replica, Spans, disproof};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
@@ -140,6 +141,12 @@ impl Witness {
             let open = cuts.iter().find(|cut| cut.is_open())?;
             cuts.iter().any(|cut| cut.ended > Some(open.began + TOLERANCE_MS)).then_some(open)
         })
+    }
+
+    /// Returns the problems of the cluster that it has found again and again.
+    pub fn recurring_kinds(&self) -> impl Iterator<Item = Kind> {
+        let of_cluster = self.incidents.iter().filter(|(topic, _)| topic.0.is_of_cluster());
+        of_cluster.filter(|(_, entries)| recurs(entries.iter(), self.heard_at)).map(|(topic, _)| topic.0)
     }
 
     /// Returns the nodes that it misses now, although it hears that another gateway reaches them.

@@ -77,3 +77,12 @@ fn the_misdated_copies_of_two_stops_are_marked_and_are_no_further_relapse() {
     let observations = all.observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
     assert!(matches!(&observations[1], Observation::Recorded(Some(recorded)) if !recorded.stops_recur));
 }
+
+#[test]
+fn three_stops_in_one_record_recur_although_its_clock_is_disputed() {
+    let mut record = page(&[(Stopped, 935, 943), (Stopped, 951, 959), (Stopped, 974, 982), (Watched, 1, NOW)], 0);
+    record.open[0].clock = Some(Agreement::Disputed);
+
+    let observations = history(&[&of_page(record)]).observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
+    assert!(matches!(&observations[1], Observation::Recorded(Some(recorded)) if recorded.stops_recur));
+}
