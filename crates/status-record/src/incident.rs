@@ -29,7 +29,7 @@ pub enum Kind {
     /// A gateway ran, and checked these nodes.
     Watched,
     Leader,
-    /// A gateway got no report from a node that tells its majority, and so could not tell whether or how fast that served calls.
+    /// A gateway got no report from a node that tells its majority, and so could not tell whether that served calls.
     Unreported,
     Stopped,
     FailingBookings,

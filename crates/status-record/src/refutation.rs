@@ -148,7 +148,7 @@ impl Witness {
         if kind.is_of_node() {
             silent.extend(self.knows_nothing_of(nodes));
         }
-        if matches!(kind, Kind::FailingCalls | Kind::Slow) {
+        if *kind == Kind::FailingCalls {
             silent.extend(self.unreported.iter().filter(|one| one.subject == nodes).map(Incident::span));
         }
         if *kind == Kind::Stopped {

@@ -365,13 +365,6 @@ fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_fails_
     assert_eq!([&failing, &blind].map(|other| history(&[other, &refused]).in_sight.len()), [1, 0]);
 }
 
-#[test]
-fn a_gateway_that_is_refused_the_report_of_a_node_does_not_refute_that_it_is_slow() {
-    let (slow, refused) =
-        (gateway(&[(Watched, 1, NOW), (Slow, 100, 200)]), gateway(&[(Watched, 1, NOW), (Unreported, 50, NOW)]));
-    assert_eq!(facts(&[&slow, &refused]), [(Slow, 100, 200)]);
-}
-
 /// Regression test: a gateway was rebuilt from the image of another, and all failed attempts of the past were counted twice.
 #[test]
 fn the_attempts_in_the_copy_of_a_record_are_not_counted_again() {
