@@ -51,7 +51,7 @@ impl History {
         let mut watched_nodes = BTreeMap::new();
         for node in runs().flat_map(|run| &run.nodes) {
             if !watched_nodes.contains_key(node) {
-                let times = runs().filter(|run| run.nodes.contains(node)).map(|run| run.span.clone());
+                let times = witnesses.iter().flat_map(|witness| witness.times_of_watching(node));
                 watched_nodes.insert(node.clone(), times.collect());
             }
         }

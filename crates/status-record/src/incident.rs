@@ -31,6 +31,8 @@ pub enum Kind {
     Leader,
     /// A gateway got no report from a node that tells its majority, and so could not tell whether that served calls.
     Unreported,
+    /// A gateway could not check some node, because its own machine had no socket left.
+    Unchecked,
     Stopped,
     FailingBookings,
     Down,
@@ -97,7 +99,7 @@ impl Kind {
 
     /// Returns whether it is listed for operators. The others only say what a gateway has watched.
     pub const fn is_listed(self) -> bool {
-        !matches!(self, Self::Watched | Self::Leader | Self::Unreported | Self::Unknown)
+        !matches!(self, Self::Watched | Self::Leader | Self::Unreported | Self::Unchecked | Self::Unknown)
     }
 
     pub const fn is_of_bookings(self) -> bool {

@@ -35,6 +35,8 @@ pub(crate) struct Witness {
     pub leaderless: Spans,
     /// Its entries of [`Kind::Unreported`].
     pub unreported: Vec<Incident>,
+    /// When it has run without being able to check the nodes.
+    pub unchecked: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
     pub attentive_now: Spans,
     /// Its runs that were too short to find every problem, or still are.
@@ -74,8 +76,12 @@ impl Witness {
         };
         let has_looked = |run: &Incident| run.lasted_ms(now) >= FINDS_ALL_WITHIN_MS;
         let disputed = times(&|run| run.clock == Some(Agreement::Disputed));
-        let attentive = times(&|run| has_looked(run) && run.clock == Some(Agreement::Agreed)).without(&disputed);
-        let attentive_now = times(&|run| has_looked(run) && run.is_open());
+        let unchecked: Spans =
+            others.iter().filter(|one| one.kind == Kind::Unchecked).map(|one| widened(one.span())).collect();
+        let attentive = times(&|run| has_looked(run) && run.clock == Some(Agreement::Agreed))
+            .without(&disputed)
+            .without(&unchecked);
+        let attentive_now = times(&|run| has_looked(run) && run.is_open()).without(&unchecked);
         let short_runs = times(&|run| !has_looked(run));
         let led: Spans = others.iter().filter(|one| one.kind == Kind::Leader).map(Incident::span).collect();
         let unreported = others.iter().filter(|one| one.kind == Kind::Unreported).cloned().collect();
@@ -100,6 +106,7 @@ impl Witness {
             attentive,
             leaderless: led.gaps(horizon.unwrap_or(0)..OPEN),
             unreported,
+            unchecked,
             attentive_now,
             short_runs,
         };
@@ -170,6 +177,12 @@ impl Witness {
             .filter(|run| run.span.end == OPEN)
             .flat_map(|run| &run.nodes)
             .filter(move |node| !is_missed(node))
+    }
+
+    /// Returns when it has checked a node.
+    pub fn times_of_watching(&self, node: &String) -> Spans {
+        let runs: Spans = self.runs.iter().filter(|run| run.nodes.contains(node)).map(|run| run.span.clone()).collect();
+        runs.without(&self.unchecked)
     }
 
     /// Returns the times between its runs.

@@ -71,6 +71,8 @@ pub struct Health {
     /// It answers some of the gateway's own requests, as of the last [`Node::note_contact`].
     is_irregular: bool,
     checked_at: Option<Instant>,
+    /// Since when this machine has had no socket for a check, so that all the rest is outdated.
+    pub unchecked_since: Option<Timestamp>,
     /// Whether the node itself has answered the last check with an error. It may serve reads nevertheless.
     reports_error: bool,
 }
@@ -186,8 +188,11 @@ impl Node {
                 Err(_) => self.record(Err(Fault::of_silence(CHECK_TIMEOUT)), began),
             }
         };
-        if let Some(answer) = answer {
-            self.record(answer, began);
+        match answer {
+            Some(answer) => self.record(answer, began),
+            None => {
+                locked(&self.health).unchecked_since.get_or_insert(began);
+            }
         }
     }
 
@@ -241,6 +246,7 @@ impl Health {
 
     fn record(&mut self, answer: Result<Response<Value>, Fault>, began: Timestamp) {
         let now = clock::now();
+        self.unchecked_since = None;
         (self.duration, self.checked_at) = (now.since(began), Some(Instant::now()));
         // A proxy in front of a dead node has these statuses too, but no JSON.
         self.reports_error = answer

@@ -199,7 +199,17 @@ impl Observer {
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
             let (failed_in_a_row, reads) = (self.run.ledger.failed_in_a_row(), self.run.ledger.take_reads());
             let lost_gateways = lost.collect();
-            record.follow(&Review { status, attempts, booked_at, failed_in_a_row, reads, lost_gateways, now });
+            let unchecked_since = nodes.iter().filter_map(|node| node.health().unchecked_since).min();
+            record.follow(&Review {
+                status,
+                attempts,
+                booked_at,
+                failed_in_a_row,
+                reads,
+                lost_gateways,
+                unchecked_since,
+                now,
+            });
         }
     }
 

@@ -18,6 +18,7 @@ use monitor::{ByRead, Status};
 use status_record::{Adjustment, Entry, Incident, Kind, Moment, Positions, Reading, RecordClock, Recorder, Storage};
 
 use crate::attempts::Attempts;
+use crate::check::CHECK_TIMEOUT;
 use crate::{clock, locked};
 pub use content::Machine;
 use content::{Content, whole_second};
@@ -50,6 +51,8 @@ pub struct Review<'a> {
     pub reads: ByRead<monitor::Attempts>,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
+    /// Since when some node could not be checked.
+    pub unchecked_since: Option<Timestamp>,
     pub now: Timestamp,
 }
 
@@ -184,6 +187,9 @@ impl Record {
         let mut all = vec![Incident { clock: Some(self.clock.agreement()), ..run }];
 
         all.extend(Incident::of_sight(review.status, keys, review.now, now_ms));
+        if let Some(since) = review.unchecked_since.filter(|since| review.now.since(*since) >= CHECK_TIMEOUT) {
+            all.push(Incident::new(Kind::Unchecked, Vec::new(), self.clock.ms(since)));
+        }
         for node in review.status.nodes_where(|node| node.maintenance.is_some()) {
             all.push(of_node(Kind::Maintenance, node));
         }
@@ -226,6 +232,7 @@ mod tests {
             failed_in_a_row: 0,
             reads: ByRead::default(),
             lost_gateways: Vec::new(),
+            unchecked_since: None,
             now: second(at),
         }
     }
@@ -245,6 +252,15 @@ mod tests {
         (status.unlisted, status.bookings) = (1, monitor::Bookings::Yes);
         record.follow(&review(&status, 10));
         assert_eq!(facts(&page(&record).open)[1..], [(Kind::Leader, vec![], 10)]);
+    }
+
+    #[test]
+    fn a_time_without_checks_is_recorded_once_it_has_lasted() {
+        let (mut record, status) = (record(), steady(2));
+        for (now, expected) in [(11, vec![]), (12, vec![(Kind::Unchecked, vec![], 10)])] {
+            record.follow(&Review { unchecked_since: Some(second(10)), ..review(&status, now) });
+            assert_eq!(facts(&page(&record).open)[1..], expected);
+        }
     }
 
     #[test]

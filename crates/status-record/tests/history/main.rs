@@ -372,3 +372,13 @@ fn the_attempts_in_the_copy_of_a_record_are_not_counted_again() {
     let copy = gateway(&[(Stopped, 100, 137), (Watched, 1, 500), (Watched, 510, NOW)]);
     assert_eq!(history(&[&original, &copy]).incidents[0].failed_attempts, 5);
 }
+
+/// Regression test: a spare had run out of open files, and its record took a real death off the list.
+#[test]
+fn a_gateway_neither_refutes_nor_watches_anything_while_it_cannot_make_its_checks() {
+    let seen = [(Stopped, 100, 130), (Down, 100, 130), (Watched, 1, NOW)];
+    let spare = gateway(&[(Unchecked, 101, 200), (Watched, 1, NOW), (Leader, 1, NOW)]);
+
+    assert_eq!(facts(&[&gateway(&seen), &spare]), seen[..2]);
+    assert!(!history(&[&spare]).watched_nodes["b"].overlaps(100_000..200_000));
+}
