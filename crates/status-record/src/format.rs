@@ -101,7 +101,7 @@ pub struct Entry {
     #[serde(default, skip_serializing_if = "Not::not")]
     pub refuted: bool,
     /// Of a node that fails calls, is cut off or is unreachable: only the gateway's own requests show it, or the word of another
-    /// gateway, and no traveller's call there. Earlier versions do not say.
+    /// gateway, and no traveller's call there. Of a maintenance: it is in the gateway's own `config.json`. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub probed: bool,
     /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.

@@ -157,7 +157,7 @@ pub struct Incident {
     /// Its gateway has heard from another that this was not so. That holds even when the other's record cannot be read.
     pub is_refuted: bool,
     /// Of a node that fails calls or is cut off: that rests on the observer's own requests, or on the word of another gateway. So its
-    /// way to the node may be at fault, or it may have missed the end.
+    /// way to the node may be at fault, or it may have missed the end. Of a maintenance: it is in the gateway's own `config.json`.
     pub is_probed: bool,
     /// Of a time of watching: how the gateway's clock compared with the others.
     pub clock: Option<Agreement>,

@@ -32,7 +32,8 @@ impl History {
             match (incident.kind, &nodes[..]) {
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, &[node]) => experience.unstable_nodes.extend([(node, since)]),
-                (Kind::Maintenance, _) => recorded.out_of_service.extend(nodes),
+                // A page has its own `config.json`, and another may have a forgotten entry.
+                (Kind::Maintenance, _) if !incident.is_probed => recorded.out_of_service.extend(nodes),
                 (Kind::FailingCalls, &[node]) => {
                     experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)));
                 }

@@ -198,16 +198,15 @@ impl Observer {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
             let (failed_in_a_row, reads) = (self.run.ledger.failed_in_a_row(), self.run.ledger.take_reads());
-            let lost_gateways = lost.collect();
-            let unchecked_since = nodes.iter().filter_map(|node| node.health().unchecked_since).min();
             record.follow(&Review {
                 status,
                 attempts,
                 booked_at,
                 failed_in_a_row,
                 reads,
-                lost_gateways,
-                unchecked_since,
+                lost_gateways: lost.collect(),
+                taken_out: (0..nodes.len()).filter(|node| nodes[*node].is_taken_out).collect(),
+                unchecked_since: nodes.iter().filter_map(|node| node.health().unchecked_since).min(),
                 now,
             });
         }

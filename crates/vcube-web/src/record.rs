@@ -51,6 +51,8 @@ pub struct Review<'a> {
     pub reads: ByRead<monitor::Attempts>,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
+    /// The nodes that this gateway's `config.json` takes out of service.
+    pub taken_out: Vec<usize>,
     /// Since when some node could not be checked.
     pub unchecked_since: Option<Timestamp>,
     pub now: Timestamp,
@@ -191,7 +193,7 @@ impl Record {
             all.push(Incident::new(Kind::Unchecked, Vec::new(), self.clock.ms(since)));
         }
         for node in review.status.nodes_where(|node| node.maintenance.is_some()) {
-            all.push(of_node(Kind::Maintenance, node));
+            all.push(Incident { is_probed: review.taken_out.contains(&node), ..of_node(Kind::Maintenance, node) });
         }
         for (origin, since) in &review.lost_gateways {
             all.extend(Incident::of_lost_gateway(origin, self.clock.ms(*since), now_ms));
@@ -232,6 +234,7 @@ mod tests {
             failed_in_a_row: 0,
             reads: ByRead::default(),
             lost_gateways: Vec::new(),
+            taken_out: Vec::new(),
             unchecked_since: None,
             now: second(at),
         }
@@ -252,6 +255,14 @@ mod tests {
         (status.unlisted, status.bookings) = (1, monitor::Bookings::Yes);
         record.follow(&review(&status, 10));
         assert_eq!(facts(&page(&record).open)[1..], [(Kind::Leader, vec![], 10)]);
+    }
+
+    #[test]
+    fn a_maintenance_says_whether_it_rests_on_the_configuration_of_its_gateway() {
+        let (mut record, mut status) = (record(), steady(2));
+        status.nodes.iter_mut().for_each(|node| node.maintenance = Some(Maintenance::OutOfService));
+        record.follow(&Review { taken_out: vec![1], ..review(&status, 10) });
+        assert_eq!(Vec::from_iter(page(&record).open[1..].iter().map(|entry| entry.probed)), [false, true]);
     }
 
     #[test]

@@ -91,3 +91,17 @@ fn a_node_stays_unreachable_although_a_gateway_that_sees_no_leader_calls_it_down
     let ignorant = [ALWAYS, (Leader, 1, 100), (Down, 100, 200)];
     assert_eq!(facts(&[&gateway(&informed), &gateway(&ignorant)]), [(Stopped, 100, 200), (Unreachable, 100, 200)]);
 }
+
+/// Regression test: an entry was forgotten at the spare, and a crash had no alert and no incident on the pages of the other gateway.
+#[test]
+fn a_maintenance_in_the_configuration_of_one_gateway_excuses_no_node_at_another() {
+    for is_configured in [true, false] {
+        let mut spare = page(&[(Maintenance, 50, NOW), (Watched, 1, NOW)], 0);
+        spare.open[0].probed = is_configured;
+        let all = history(&[&of_page(spare), &gateway(&[(Watched, 1, NOW), (Down, 900, NOW)])]);
+
+        let observations = all.observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
+        let Observation::Recorded(Some(recorded)) = &observations[1] else { panic!("{observations:?}") };
+        assert_eq!([all.open().any(|one| one.kind == Down), recorded.out_of_service.is_empty()], [is_configured; 2]);
+    }
+}

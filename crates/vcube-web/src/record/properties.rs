@@ -163,6 +163,7 @@ impl Gateway {
             booked_at: None,
             failed_in_a_row: 0,
             reads: monitor::ByRead::default(),
+            taken_out: Vec::new(),
             unchecked_since: None,
             lost_gateways: Vec::new(),
             now,
