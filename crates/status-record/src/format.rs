@@ -12,6 +12,8 @@ pub const PATH: &str = "/status.json";
 pub const FORMAT: u32 = 1;
 /// The header with the gateway's time. In the body, that would change the `ETag` of every response.
 pub const CLOCK_HEADER: &str = "x-clock-ms";
+/// A page has no more [notable](Page::notable) entries than this.
+pub const MOST_NOTABLE: usize = 8;
 
 /// The present, and a part of the past.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

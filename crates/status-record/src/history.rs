@@ -64,7 +64,9 @@ impl History {
                 incidents.extend(merge(topic, &witnesses, &watched));
             }
         }
-        incidents.retain(|one| one.span().end >= complete_from || one.kind.is_of_bookings());
+        // The run that would refute an older stop may not have been loaded.
+        let notable_from = witnesses.iter().filter_map(|witness| witness.notable_from).max().unwrap_or(0);
+        incidents.retain(|one| one.span().end >= if one.kind.is_of_bookings() { notable_from } else { complete_from });
         // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
 

@@ -50,7 +50,7 @@ mod timeline;
 mod witness;
 
 pub use clock::{Adjustment, Agreement, Reading, RecordClock};
-pub use format::{CLOCK_HEADER, Entry, FORMAT, PATH, Page, Storage};
+pub use format::{CLOCK_HEADER, Entry, FORMAT, MOST_NOTABLE, PATH, Page, Storage};
 pub use history::History;
 pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
 pub use positions::Positions;

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use crate::clock::{CLOCKS_AGREE_WITHIN_MS, difference};
-use crate::{Entry, Incident, Kind, Page};
+use crate::{Entry, Incident, Kind, MOST_NOTABLE, Page};
 
 /// The nodes of the site, as a browser knows them.
 #[derive(Clone, Copy)]
@@ -181,6 +181,11 @@ impl Replica {
             find_former(key).or_else(|| ids.get(position).filter(|_| is_unclaimed).cloned())
         };
         own.iter().enumerate().map(machine).collect()
+    }
+
+    /// Returns the time from which no run and no stop is missing; `None` if none is.
+    pub(crate) fn notable_from(&self) -> Option<u64> {
+        self.page.notable.get(MOST_NOTABLE - 1).map(|oldest| oldest.began)
     }
 
     /// Returns the time from which no entry is missing.

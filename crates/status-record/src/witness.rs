@@ -25,6 +25,8 @@ pub(crate) struct Witness {
     pub discounted: BTreeMap<Topic, Spans>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,
+    /// The same for its runs and its stops.
+    pub notable_from: Option<u64>,
     /// When it last answered.
     pub heard_at: u64,
     /// When a booking last succeeded there.
@@ -101,6 +103,10 @@ impl Witness {
             runs: runs.into_iter().map(run).collect(),
             discounted: BTreeMap::new(),
             complete_from: horizon.filter(|_| !replica.is_lost()),
+            notable_from: replica
+                .notable_from()
+                .filter(|_| !replica.is_lost())
+                .map(|at| at.saturating_add_signed(shift_ms)),
             heard_at: now,
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
             attentive,

@@ -126,3 +126,15 @@ fn a_record_that_two_addresses_lead_to_counts_once() {
     let all = [lost, of(Some(1)), of(Some(2)), of(Some(2)), of(None), of(None)];
     assert_eq!(Replica::distinct(&all), [&all[1], &all[2], &all[4], &all[5]]);
 }
+
+/// Regression test: after nine deploys of the other gateway, the old isolation of a spare was listed as a stop.
+#[test]
+fn an_old_stop_is_not_listed_if_the_run_of_another_gateway_in_its_time_may_not_have_been_loaded() {
+    let spare = gateway(&[(Stopped, 100, 137), (Watched, 1, NOW)]);
+    for (deploys, listed) in [(7, vec![(Stopped, 100, 137)]), (8, vec![])] {
+        let runs: Vec<Fact> = (0..deploys).rev().map(|run| (Watched, 200 + run * 20, 219 + run * 20)).collect();
+        let latest = page(&[(Leader, 400, 500), (Watched, 400, NOW)], 0);
+        let other = of_page(Page { first: 99, has_earlier: true, notable: page(&runs, 0).ended, ..latest });
+        assert_eq!(facts(&[&spare, &other]), listed);
+    }
+}

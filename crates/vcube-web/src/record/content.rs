@@ -6,7 +6,7 @@ mod join;
 use std::collections::{BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
-use status_record::{Entry, FORMAT, Kind, Page, Storage};
+use status_record::{Entry, FORMAT, Kind, MOST_NOTABLE, Page, Storage};
 
 use crate::attempts::Attempts;
 use anchor::Anchor;
@@ -15,7 +15,6 @@ pub use join::Unsaved;
 pub const MINUTE_MS: u64 = 60_000;
 const KEPT_MS: u64 = 90 * 24 * 60 * MINUTE_MS;
 const MOST_ENTRIES: usize = 30_000;
-const MOST_NOTABLE: usize = 8;
 /// A new run that begins within this time follows the last one without a gap, as after a change of the list.
 const SEAMLESS_MS: u64 = 500;
 /// An end is published once it is saved, so that a crash cannot take it back, but no later than this.
