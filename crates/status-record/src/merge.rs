@@ -106,6 +106,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let ended = Some(span.end).filter(|end| *end != OPEN);
     let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
     Some(Incident {
+        subject: subject(best, accounts),
         began: span.start,
         is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
         ended,
@@ -122,6 +123,12 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         booked_after_ms: None,
         ..(*best).clone()
     })
+}
+
+/// Returns the machines of an incident. Of a stop, these are the nodes that every gateway has missed in it.
+fn subject(best: &Incident, accounts: &[&Incident]) -> Vec<String> {
+    let others = || accounts.iter().filter(|one| one.kind == Kind::Stopped && one.overlaps(best));
+    best.subject.iter().filter(|node| others().all(|one| one.subject.contains(node))).cloned().collect()
 }
 
 /// Returns whether a gateway whose clock was in doubt has recorded an incident alone, or has made it longer.

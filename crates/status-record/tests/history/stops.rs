@@ -417,3 +417,10 @@ fn no_attempt_is_said_to_have_failed_only_if_every_gateway_has_a_record_of_that_
     let (stop, outage) = (entry((Stopped, 100, 150), 0, []), about("b", entry((Gateway, 50, 500), 0, [])));
     assert_eq!([lost_attempts(&[stop.clone(), outage]), lost_attempts(&[stop])], [Some(0), None]);
 }
+
+/// Regression test: all links between the nodes were cut, and the stop was listed as "without node 4", which only one gateway missed.
+#[test]
+fn a_stop_names_only_the_nodes_that_every_gateway_has_missed() {
+    let missing = |origin, nodes| record(origin, &[Entry { nodes, ..entry((Stopped, 100, 150), 0, []) }], None);
+    assert_eq!(history(&[&missing("a", vec![0, 1]), &missing("b", vec![1, 2])]).incidents[0].subject, ["b"]);
+}
