@@ -163,7 +163,7 @@ impl GatewayList {
     /// the core decides whether to use it.
     pub fn remove_misleading(&self, node: &NodeUrl, gateways: &mut Vec<usize>) {
         let misleads = |gateway: &usize| self.misleading.contains(&(node.clone(), *gateway));
-        if self.listed.iter().any(misleads) && !self.listed.iter().all(misleads) {
+        if gateways.iter().any(misleads) && !self.listed.iter().all(misleads) {
             // The page's own origin may be another name of such a gateway.
             gateways.retain(|gateway| !misleads(gateway) && *gateway != OWN_ORIGIN);
         }
