@@ -85,9 +85,9 @@ impl Suspect {
         self.witness == Witness::Own
     }
 
-    /// Returns whether it has just failed an attempt of which the other gateways cannot know.
-    pub fn is_in_doubt(&self) -> bool {
-        self.is_in_doubt
+    /// Returns whether it has failed an attempt of which the other gateways cannot know: a moment ago, or `after` this time.
+    pub fn is_in_doubt(&self, after: Timestamp) -> bool {
+        self.is_in_doubt || self.doubted_at > after
     }
 
     /// Returns whether it has only the word of another gateway, which is the one to see the node recover.

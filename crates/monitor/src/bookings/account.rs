@@ -113,7 +113,7 @@ impl Ledger {
         match verdict.standing {
             Standing::Blamed => self.suspects.entry(node).or_default().blame(verdict.at),
             Standing::Restarted if suspect.is_some_and(Suspect::was_seen_to_fail) => return,
-            Standing::Cleared if suspect.is_some_and(Suspect::is_in_doubt) => return,
+            Standing::Cleared if suspect.is_some_and(|suspect| suspect.is_in_doubt(verdict.at)) => return,
             Standing::Restarted | Standing::Cleared => {
                 self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
             }

@@ -70,14 +70,14 @@ fn a_gateway_that_has_seen_a_node_fail_believes_another_that_it_serves_but_not_t
 #[test]
 fn a_gateway_does_not_believe_that_a_node_serves_which_has_failed_there_while_the_others_could_not_hear_of_it() {
     let page = after(0, &[]);
-    for (now, blamed) in [(89, 1), (90, 0)] {
+    for (cleared_at, now, blamed) in [(81, 89, 1), (81, 90, 0), (29, 90, 1)] {
         let mut ledger = failing(&page, 0, 20, 2);
         assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
         ledger.hear(&[Account { is_outdated: true, ..Account::default() }], page.status());
         assert_eq!(blamed_after(&mut ledger, &page, (30, 30), &[(0, Outcome::Failed)]), [0]);
 
         ledger.review(second(now));
-        ledger.hear(&judging(Standing::Cleared, 81), page.status());
+        ledger.hear(&judging(Standing::Cleared, cleared_at), page.status());
         assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed);
     }
 }
