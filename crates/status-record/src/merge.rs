@@ -118,6 +118,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
         cause: cause(best, accounts, ended.is_none()),
         is_refuted: false,
+        is_probed: accounts.iter().filter(|one| one.is_open() || ended.is_some()).all(|one| one.is_probed),
         timeline: None,
         reads: None,
         booked_after_ms: None,

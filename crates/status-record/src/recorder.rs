@@ -357,8 +357,10 @@ impl Open {
         }
         known.clock = new.clock;
         known.is_refuted = new.is_refuted;
-        if matches!(known.kind, Kind::Unreachable | Kind::FailingCalls) {
-            known.is_probed &= new.is_probed;
+        match known.kind {
+            Kind::Unreachable | Kind::FailingCalls => known.is_probed &= new.is_probed,
+            Kind::Maintenance => known.is_probed = new.is_probed,
+            _ => {}
         }
         if known.kind == Kind::FailingCalls {
             // Pages say by the cause which requests fail now.

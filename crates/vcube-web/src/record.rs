@@ -261,6 +261,7 @@ mod tests {
     fn a_maintenance_says_whether_it_rests_on_the_configuration_of_its_gateway() {
         let (mut record, mut status) = (record(), steady(2));
         status.nodes.iter_mut().for_each(|node| node.maintenance = Some(Maintenance::OutOfService));
+        record.follow(&review(&status, 9));
         record.follow(&Review { taken_out: vec![1], ..review(&status, 10) });
         assert_eq!(Vec::from_iter(page(&record).open[1..].iter().map(|entry| entry.probed)), [false, true]);
     }

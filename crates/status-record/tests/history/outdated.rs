@@ -98,7 +98,8 @@ fn a_maintenance_in_the_configuration_of_one_gateway_excuses_no_node_at_another(
     for is_configured in [true, false] {
         let mut spare = page(&[(Maintenance, 50, NOW), (Watched, 1, NOW)], 0);
         spare.open[0].probed = is_configured;
-        let all = history(&[&of_page(spare), &gateway(&[(Watched, 1, NOW), (Down, 900, NOW)])]);
+        let all =
+            history(&[&of_page(spare), &gateway(&[(Maintenance, 200, 210), (Watched, 1, NOW), (Down, 900, NOW)])]);
 
         let observations = all.observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
         let Observation::Recorded(Some(recorded)) = &observations[1] else { panic!("{observations:?}") };
