@@ -185,7 +185,8 @@ impl Replica {
 
     /// Returns the time from which no run and no stop is missing; `None` if none is.
     pub(crate) fn notable_from(&self) -> Option<u64> {
-        self.page.notable.get(MOST_NOTABLE - 1).map(|oldest| oldest.began)
+        // A wrong clock may have dated that entry later than the others.
+        Some(self.page.notable.get(MOST_NOTABLE - 1)?.began.min(self.complete_from()?))
     }
 
     /// Returns the time from which no entry is missing.

@@ -232,8 +232,11 @@ impl Content {
 
         let end = before.saturating_sub(self.first).min(certain as u64) as usize;
         let start = end.saturating_sub(count);
-        let notable =
-            self.ended.range(..start).rev().filter(|entry| entry.kind.is_of_bookings() || entry.kind == Kind::Watched);
+        let notable = self
+            .ended
+            .range(..start)
+            .rev()
+            .filter(|entry| entry.kind.is_of_bookings() || matches!(entry.kind, Kind::Watched | Kind::Unchecked));
         Page {
             format: FORMAT,
             edition: self.edition,
