@@ -68,8 +68,9 @@ impl Forwarding {
         matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
     }
 
-    fn has_error(&self, error: GatewayError) -> bool {
-        matches!(self, Self::Responded(_, own) if *own == Some(error))
+    /// Returns whether the gateway has tried to pass the request on, and has not reached the node that was meant.
+    const fn has_missed_node(&self) -> bool {
+        matches!(self, Self::Responded(_, Some(GatewayError::NodeUnreachable | GatewayError::OtherCluster)))
     }
 
     /// Returns whether the gateway has given no response of its own.
@@ -196,9 +197,9 @@ impl Gateways {
                 }
             };
 
-            // A node that is dead at one gateway does not belong to another cluster because a second one leads there.
-            let tells_less = forwarding.has_error(GatewayError::OtherCluster)
-                && last_forwarding.has_error(GatewayError::NodeUnreachable);
+            // Of a dead node, the word of its usual gateway counts. Another may lead to another cluster, or mark it as out of service.
+            let tells_less = matches!(last_forwarding, Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)))
+                && forwarding.has_missed_node();
             if !tells_less {
                 last_gateway = Some(gateway);
                 last_forwarding = forwarding;
@@ -228,7 +229,7 @@ impl Gateways {
         if forwarding.was_rejected() || matches!(forwarding, Forwarding::Abandoned) {
             return Some(Obstacle::Declined);
         }
-        if forwarding.has_error(GatewayError::NodeUnreachable) || forwarding.has_error(GatewayError::OtherCluster) {
+        if forwarding.has_missed_node() {
             return Some(Obstacle::Way);
         }
         if !forwarding.is_anonymous() {

@@ -429,3 +429,16 @@ fn a_call_does_not_go_to_a_gateway_that_leads_to_another_cluster_when_the_others
     let is_sound = |copy: &Request| GATEWAYS[1..].iter().any(|gateway| copy.url().starts_with(gateway));
     assert!(copies.iter().filter(is_of_node_0).all(is_sound), "{copies:?}");
 }
+
+/// Regression test: an entry was forgotten at a spare, and a node that had crashed was "out of service", without an alert.
+#[test]
+fn a_dead_node_is_not_out_of_service_because_a_gateway_says_so_that_was_only_asked_for_a_second_opinion() {
+    const UNREACHABLE: &str = r#"{"error":"node_unreachable"}"#;
+    for (marking, is_out) in [(0, true), (2, false)] {
+        let mut stage = stage();
+        GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, always(json(502, UNREACHABLE))));
+        stage.script_url(GATEWAYS[marking], always(json_with(502, UNREACHABLE, "X-Node-Maintenance", true)));
+        stage.run(stage.api.perform_health_check());
+        assert_eq!(stage.api.in_maintenance().iter().any(|(node, ..)| *node == 0), is_out);
+    }
+}
