@@ -1,6 +1,7 @@
 //! Joins the gateways' accounts of one topic. An outage is one incident however many have seen it, and none if another gateway knows
 //! better.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::{TOLERANCE_MS, Topic};
@@ -42,29 +43,28 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     for account in accounts {
         let first = spans.partition_point(|span| span.end <= account.began);
         for place in (first..spans.len()).take_while(|place| spans[*place].start < account.span().end) {
-            // Two gateways do not agree to the millisecond, unless one has started with a copy of the other's record.
-            if !parts[place].contains(&account) {
-                parts[place].push(account);
-            }
+            parts[place].push(account);
         }
     }
 
     let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
     let mut incidents: Vec<Incident> = incidents.collect();
-    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
-        name_gateway(stop, &unrefuted, &lockouts);
-        stop.has_uncounted_attempts |= stop.failed_attempts == 0 && is_any_record_missing(stop, witnesses);
+    if topic.0 == Kind::Stopped {
+        let known: Vec<Spans> = witnesses.iter().map(|witness| known_times(witness, witnesses)).collect();
+        for stop in &mut incidents {
+            name_gateway(stop, &unrefuted, &lockouts);
+            // The record that is missing may be that of the travellers' gateway.
+            let is_any_missing = known.iter().any(|times| !times.overlaps(stop.span()));
+            stop.has_uncounted_attempts |= stop.failed_attempts == 0 && is_any_missing;
+        }
     }
     incidents
 }
 
-/// Returns whether a gateway may have run during an incident, and has no record of that time. It may have been that of the travellers.
-fn is_any_record_missing(incident: &Incident, witnesses: &[Witness]) -> bool {
-    witnesses.iter().any(|witness| {
-        let outages = outages_seen_by_others(witness, witnesses).map(Incident::span);
-        let known: Spans = witness.runs.iter().map(|run| run.span.clone()).chain(outages).collect();
-        !known.overlaps(incident.span())
-    })
+/// Returns the times of which a gateway has a record, or in which another has missed it.
+fn known_times(witness: &Witness, all: &[Witness]) -> Spans {
+    let outages = outages_seen_by_others(witness, all).map(Incident::span);
+    witness.runs.iter().map(|run| run.span.clone()).chain(outages).collect()
 }
 
 /// Names the gateway of a stop that only its travellers have met with, in place of the nodes that it has missed. Of a stop that
@@ -101,7 +101,10 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     // The gateway with the best view misses the fewest nodes, for the shortest time.
     let best = accounts.iter().min_by_key(|one| (one.subject.len(), one.lasted_ms(OPEN)))?;
     let has_booked = accounts.iter().any(|one| one.impact == Impact::Continued && one.begins_about_with(&span));
-    let failed = || accounts.iter().map(|one| one.failed_in(&span));
+    // Two gateways do not agree to the millisecond, unless one has started with a copy of the other's record.
+    let originals: BTreeMap<_, _> =
+        failover::sort::collect(accounts.iter().map(|one| ((one.began, one.ended, one.failed_attempts), one)));
+    let failed = || originals.values().map(|one| one.failed_in(&span));
 
     let ended = Some(span.end).filter(|end| *end != OPEN);
     let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
