@@ -19,6 +19,7 @@ use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
 use crate::api_service::failover::NodeSnapshot;
 use crate::booking::orders::{Orders, WantedSeat};
+use crate::booking::trips::MyTrips;
 use crate::browser::channel::Channel;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::Form;
@@ -221,6 +222,14 @@ impl NodeHandle {
             let also = also();
             snapshot.with(|node| read(node, also))
         })
+    }
+}
+
+#[doc(hidden)]
+impl MyTrips {
+    /// Returns whether the traveller holds this seat of this vehicle.
+    pub fn holds(self, vehicle_id: &str, seat_id: &str) -> bool {
+        self.held_seats(vehicle_id).iter().any(|held| held == seat_id)
     }
 }
 

@@ -156,7 +156,7 @@ impl MyTrips {
     }
 
     /// Returns the ids of the seats that the traveller holds in this vehicle.
-    pub fn held_seats(self, vehicle_id: &str) -> Vec<String> {
+    pub(crate) fn held_seats(self, vehicle_id: &str) -> Vec<String> {
         self.all.value().with(|all| {
             let held = all.iter().flatten().filter(|trip| trip.vehicle_id == vehicle_id).flat_map(Trip::held);
             held.map(|seat| seat.reservation.seat_id.clone()).collect()
