@@ -25,7 +25,7 @@ pub(crate) struct Witness {
     pub discounted: BTreeMap<Topic, Spans>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,
-    /// The same for its runs and its stops.
+    /// From when on none of its runs and stops is missing; `None` if all have been loaded, or the rest will not come.
     pub notable_from: Option<u64>,
     /// When it last answered.
     pub heard_at: u64,
