@@ -5,6 +5,7 @@ use failover::NodeId;
 use futures_channel::oneshot;
 
 use super::Driver;
+use crate::gateways::Membership as _;
 
 /// While it is closed, only probes and public reads are sent.
 #[derive(Default)]
@@ -35,7 +36,7 @@ impl CredentialGate {
 impl Driver {
     /// Returns whether the node at `base` reports another cluster, which must not receive anything about the user.
     pub fn is_foreign(&self, base: &str) -> bool {
-        self.node_with_url(base).is_some_and(|node| self.0.core.borrow().is_foreign(node))
+        self.0.is_foreign(base)
     }
 
     pub(crate) fn set_credential_gate_closed(&self, is_closed: bool) {

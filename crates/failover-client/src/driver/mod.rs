@@ -22,7 +22,7 @@ mod wall_clock;
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use failover::read_index::ReadIndex;
 use failover::{AttemptId, CallId, Duration, Failover, NodeId, Timestamp};
@@ -88,6 +88,14 @@ struct DriverState {
 /// distinct.
 pub type Caller = Option<Rc<Identity>>;
 
+impl DriverState {
+    fn node_with_url(&self, url: &str) -> Option<NodeId> {
+        let core = self.core.borrow();
+        let (index, ..) = core.find(url)?;
+        core.node_at(index)
+    }
+}
+
 impl Driver {
     /// Creates a driver for `core`. Its first health checks start with the first event.
     pub(crate) fn create(
@@ -103,35 +111,38 @@ impl Driver {
         let on_gateway_change = Box::new(move || gateway_listeners.notify_all());
 
         let conditional = ConditionalTransport::new(transport);
-        let gateways = Gateways::new(Rc::new(conditional.clone()), Rc::clone(&runtime), on_gateway_change);
-        let transport = DrillTransport {
-            transport: Rc::new(gateways.clone()),
-            drills: Rc::default(),
-            runtime: Rc::clone(&runtime),
-        };
+        Self(Rc::new_cyclic(|state: &Weak<DriverState>| {
+            let gateways =
+                Gateways::new(Rc::new(conditional.clone()), Rc::clone(&runtime), state.clone(), on_gateway_change);
+            let transport = DrillTransport {
+                transport: Rc::new(gateways.clone()),
+                drills: Rc::default(),
+                runtime: Rc::clone(&runtime),
+            };
 
-        Self(Rc::new(DriverState {
-            core: RefCell::new(core),
-            timer: RefCell::default(),
-            runtime,
-            wall_clock: RefCell::default(),
-            listeners,
-            transport,
-            gateways,
-            conditional,
-            protocol,
-            header_rules,
-            origin_check_path,
-            next_id: Cell::new(0),
-            calls: RefCell::default(),
-            abort_handles: RefCell::default(),
-            probe_waiters: RefCell::default(),
-            identity: RefCell::default(),
-            credential_gate: RefCell::default(),
-            read_index: RefCell::default(),
-            coalescer: RefCell::default(),
-            revalidation: RefCell::default(),
-            trial_reads: RefCell::default(),
+            DriverState {
+                core: RefCell::new(core),
+                timer: RefCell::default(),
+                runtime,
+                wall_clock: RefCell::default(),
+                listeners,
+                transport,
+                gateways,
+                conditional,
+                protocol,
+                header_rules,
+                origin_check_path,
+                next_id: Cell::new(0),
+                calls: RefCell::default(),
+                abort_handles: RefCell::default(),
+                probe_waiters: RefCell::default(),
+                identity: RefCell::default(),
+                credential_gate: RefCell::default(),
+                read_index: RefCell::default(),
+                coalescer: RefCell::default(),
+                revalidation: RefCell::default(),
+                trial_reads: RefCell::default(),
+            }
         }))
     }
 
@@ -142,9 +153,7 @@ impl Driver {
 
     /// Returns the id of the listed node with this base URL.
     pub(crate) fn node_with_url(&self, url: &str) -> Option<NodeId> {
-        let core = self.0.core.borrow();
-        let (index, ..) = core.find(url)?;
-        core.node_at(index)
+        self.0.node_with_url(url)
     }
 
     /// Runs a task for as long as the page is open.

@@ -1,15 +1,15 @@
 //! Sends the probes (health checks) that the core asks for, and the check of the page's own origin, which shows whether
 //! this device has a network at all.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use failover::{AttemptId, Check, Event, HealthReport, NodeId, Reply};
 
 use super::attempts::reply_for_error;
-use super::{Driver, truncation};
+use super::{Driver, DriverState, truncation};
+use crate::address;
+use crate::gateways::{self, Membership};
 use crate::http::{Request, Response, TransportError};
-use crate::{address, gateways};
 
 /// What the end of a probe says about its node.
 struct ProbeResult {
@@ -25,6 +25,30 @@ impl ProbeResult {
     }
 }
 
+impl Membership for DriverState {
+    fn cluster(&self) -> Option<Arc<str>> {
+        self.core.borrow().cluster().cloned()
+    }
+
+    fn is_foreign(&self, node: &str) -> bool {
+        self.node_with_url(node).is_some_and(|node| self.core.borrow().is_foreign(node))
+    }
+
+    /// It is a simple request: without custom headers it needs no CORS preflight, which could hang. Only the headers that the
+    /// deployment requires are sent, because without them a gateway may answer in place of the node.
+    fn health_check(&self, node: &str) -> Request {
+        let headers = if self.is_foreign(node) { Vec::new() } else { self.header_rules.extra.pairs().collect() };
+        let mut request = Request::health_check(address::at(node, &self.protocol.health_path), headers);
+        request.accepts_opaque_response = self.protocol.is_health_path_guessed;
+        request
+    }
+
+    fn cluster_in(&self, response: &Response) -> Option<Arc<str>> {
+        let (_, report) = (self.protocol.classify_health)(response, true);
+        report?.cluster_id
+    }
+}
+
 impl Driver {
     /// Resolves when each of `nodes` has been checked once more, with the check that ended last.
     pub async fn checks_of(&self, nodes: impl IntoIterator<Item = NodeId>) -> Option<Check> {
@@ -37,21 +61,9 @@ impl Driver {
         last_check.await.unwrap_or(None)
     }
 
-    /// Sends a probe as a simple request: without custom headers it needs no CORS preflight, which could hang. Only the
-    /// headers that the deployment requires are sent, because without them a gateway may answer in place of the node.
     pub(super) fn start_probe(&self, probe: AttemptId, node: NodeId, node_url: &str) {
-        let is_foreign = self.0.core.borrow().is_foreign(node);
-        let headers = if is_foreign { Vec::new() } else { self.0.header_rules.extra.pairs().collect() };
-        let mut request = Request::health_check(address::at(node_url, &self.0.protocol.health_path), headers);
-        request.accepts_opaque_response = self.0.protocol.is_health_path_guessed;
-        if let Some(joined) = self.0.core.borrow().cluster().cloned() {
-            let classify = Rc::clone(&self.0.protocol.classify_health);
-            request.names_other_cluster = Some(Rc::new(move |response| {
-                let (_, report) = classify(response, true);
-                report.and_then(|report| report.cluster_id).is_some_and(|cluster| cluster != joined)
-            }));
-        }
-        let is_compared = request.names_other_cluster.is_some();
+        let request = self.0.health_check(node_url);
+        let is_compared = self.0.cluster().is_some();
 
         let driver = self.clone();
         let pending_response =

@@ -1,6 +1,6 @@
 //! The state of each gateway, and the order in which a request tries them. Nothing here reads a clock.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use failover::{Duration, NodeUrl, Timestamp};
@@ -76,8 +76,6 @@ pub(super) struct GatewayList {
     listed: Vec<usize>,
     /// For each node: the gateway through which it last left a health check unanswered, or which alone could not reach it.
     silent_through: BTreeMap<NodeUrl, usize>,
-    /// Each node with the gateways through which another cluster has answered its last health check there.
-    misleading: BTreeSet<(NodeUrl, usize)>,
 }
 
 impl GatewayList {
@@ -147,26 +145,6 @@ impl GatewayList {
     /// Lets the requests to a node begin at the gateway after this one.
     pub fn avoid_for(&mut self, node: &NodeUrl, gateway: usize) {
         self.silent_through.insert(node.clone(), gateway);
-    }
-
-    /// Records whether another cluster has answered the health check of a node through a gateway.
-    pub fn record_cluster(&mut self, node: &NodeUrl, gateway: usize, is_other: bool) {
-        if is_other {
-            self.misleading.insert((node.clone(), gateway));
-        } else if self.misleading.contains(&(node.clone(), gateway)) {
-            // The node or the page may have changed its cluster, and a check that passes here does not go on to the others.
-            self.misleading.retain(|(known, _)| known != node);
-        }
-    }
-
-    /// Takes out of `gateways` those that may lead to another cluster in place of a node. If all do, the node itself has changed, and
-    /// the core decides whether to use it.
-    pub fn remove_misleading(&self, node: &NodeUrl, gateways: &mut Vec<usize>) {
-        let misleads = |gateway: &usize| self.misleading.contains(&(node.clone(), *gateway));
-        if gateways.iter().any(misleads) && !self.listed.iter().all(misleads) {
-            // The page's own origin may be another name of such a gateway.
-            gateways.retain(|gateway| !misleads(gateway) && *gateway != OWN_ORIGIN);
-        }
     }
 
     /// Returns the first of `gateways` that is up.

@@ -5,23 +5,27 @@
 //! gateway is probed. If it does not respond, or the failure may be that of the way through it, the request goes through
 //! another gateway, and the core learns nothing, so that no node is suspected. Otherwise the failure goes on to the core.
 //!
-//! `routes` gives a request the present address of its node, `transport` sends it, `list` keeps the state of each
-//! gateway, and this file probes them.
+//! `routes` gives a request the present address of its node, `transport` sends it, `cluster` keeps it from another
+//! cluster, `list` keeps the state of each gateway, and this file probes them.
 
+mod cluster;
 mod list;
 mod routes;
 mod transport;
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::pin::pin;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
-use failover::{Duration, Timestamp};
+use failover::{Duration, NodeUrl, Timestamp};
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
 
 use crate::address;
 use crate::http::{Request, Runtime, Transport};
+use cluster::CheckedWay;
+pub(crate) use cluster::Membership;
 use list::{GatewayList, GatewayState};
 use routes::Routes;
 pub use routes::{Route, Sighting};
@@ -55,6 +59,8 @@ struct Shared {
     runtime: Rc<dyn Runtime>,
     list: RefCell<GatewayList>,
     routes: RefCell<Routes>,
+    membership: Weak<dyn Membership>,
+    checked_ways: RefCell<BTreeMap<NodeUrl, CheckedWay>>,
     on_sighting: RefCell<Option<SightingListener>>,
     /// When a response last came that only a gateway can have written.
     sighted_at: Cell<Option<Timestamp>>,
@@ -65,12 +71,19 @@ struct Shared {
 }
 
 impl Gateways {
-    pub fn new(transport: Rc<dyn Transport>, runtime: Rc<dyn Runtime>, on_change: Box<dyn Fn()>) -> Self {
+    pub fn new(
+        transport: Rc<dyn Transport>,
+        runtime: Rc<dyn Runtime>,
+        membership: Weak<dyn Membership>,
+        on_change: Box<dyn Fn()>,
+    ) -> Self {
         Self(Rc::new(Shared {
             transport,
             runtime,
             list: RefCell::default(),
             routes: RefCell::default(),
+            membership,
+            checked_ways: RefCell::default(),
             on_sighting: RefCell::default(),
             sighted_at: Cell::default(),
             waiters: RefCell::default(),

@@ -54,12 +54,20 @@ impl GatewayError {
 }
 
 /// How the sending of a request through one gateway has ended.
-enum Forwarding {
+pub(super) enum Forwarding {
     /// There is a response, either of the node or with the gateway's own error.
     Responded(Incoming, Option<GatewayError>),
     Failed(TransportError),
     /// The request was cancelled, because its gateway is no longer up whereas another one is.
     Abandoned,
+    /// The call was not sent, because its gateway leads to another cluster.
+    Withheld,
+}
+
+impl From<Result<(Incoming, Option<GatewayError>), TransportError>> for Forwarding {
+    fn from(result: Result<(Incoming, Option<GatewayError>), TransportError>) -> Self {
+        result.map_or_else(Self::Failed, |(incoming, error)| Self::Responded(incoming, error))
+    }
 }
 
 impl Forwarding {
@@ -93,7 +101,7 @@ impl Forwarding {
             }
             Self::Responded(incoming, _) => Ok(incoming),
             Self::Failed(error) => Err(error),
-            Self::Abandoned => Err(TransportError::Network),
+            Self::Abandoned | Self::Withheld => Err(TransportError::Network),
         }
     }
 }
@@ -133,7 +141,7 @@ impl Drop for Waiting<'_> {
 
 impl Gateways {
     /// Returns where a request goes; `None` if its machine can no longer be reached.
-    fn destination_of(&self, request: &Request) -> Option<Destination> {
+    pub(super) fn destination_of(&self, request: &Request) -> Option<Destination> {
         self.0.routes.borrow().resolve(&request.url)
     }
 
@@ -160,7 +168,7 @@ impl Gateways {
 
         let may_resend = request.resend != Resend::Never;
         let is_write = request.resend != Resend::Read;
-        let mut untried = self.gateways_for(&request, &destination);
+        let mut untried = self.read(|list| list.order_for(destination.node.as_ref(), destination.position));
         let mut may_confirm_unreachable = may_resend;
         let mut may_have_reached_node = false;
         let mut blind_gateway = None;
@@ -177,6 +185,10 @@ impl Gateways {
             }
 
             let forwarding = self.forward(gateway, &untried, &request, &destination, &*transport).await;
+            if matches!(forwarding, Forwarding::Withheld) {
+                continue;
+            }
+
             // A write without a key is sent only once, so it has to begin at a gateway that reaches its node.
             if let Some((node, blind)) = destination.node.as_ref().zip(blind_gateway.take())
                 && matches!(forwarding, Forwarding::Responded(_, None))
@@ -212,16 +224,6 @@ impl Gateways {
         }
 
         (last_forwarding.into_result(is_write && may_have_reached_node), last_gateway)
-    }
-
-    /// Returns the gateways that a request may try, in their order. A health check has no token, and may find that a way is right again.
-    fn gateways_for(&self, request: &Request, destination: &Destination) -> Vec<usize> {
-        let list = self.0.list.borrow();
-        let mut gateways = list.order_for(destination.node.as_ref(), destination.position);
-        if let Some(node) = destination.node.as_ref().filter(|_| !request.is_health_check) {
-            list.remove_misleading(node, &mut gateways);
-        }
-        gateways
     }
 
     /// Returns what may have kept the node's answer from arriving through a gateway; `None` if the result stands.
@@ -268,13 +270,12 @@ impl Gateways {
         transport: &dyn Transport,
     ) -> Forwarding {
         let may_resend = request.resend != Resend::Never;
-        let sending = pin!(self.send_through(gateway, request, destination, transport));
+        let sending = pin!(self.send_within_cluster(gateway, request, destination, transport));
         let better_gateway =
             pin!(self.wait_until(|list| may_resend && !list.is_up(gateway) && list.first_up(untried).is_some()));
 
         match select(sending, better_gateway).await {
-            Either::Left((Ok((incoming, gateway_error)), _)) => Forwarding::Responded(incoming, gateway_error),
-            Either::Left((Err(error), _)) => Forwarding::Failed(error),
+            Either::Left((forwarding, _)) => forwarding,
             Either::Right(_) => Forwarding::Abandoned,
         }
     }
@@ -318,7 +319,7 @@ impl Gateways {
 
     /// Sends the request through one gateway. A response that may be the gateway's own is read to its end, and returned
     /// with what it says.
-    async fn send_through(
+    pub(super) async fn send_through(
         &self,
         gateway: usize,
         request: &Request,
@@ -344,15 +345,7 @@ impl Gateways {
 
         let gateway_error = self.record_response(gateway, &incoming.head, destination);
         self.report_list_version(&incoming.head, gateway_error, destination);
-
-        let check = request.names_other_cluster.as_ref().zip(destination.node.as_ref());
-        let Some((names_other_cluster, node)) = check.filter(|_| incoming.head.status < 300) else {
-            return Ok((incoming, gateway_error));
-        };
-        let response = incoming.read(request.max_body_bytes, None).await?;
-        let is_other = names_other_cluster(&response);
-        self.0.list.borrow_mut().record_cluster(node, gateway, is_other);
-        Ok((response.into(), is_other.then_some(GatewayError::OtherCluster)))
+        Ok((incoming, gateway_error))
     }
 
     /// Records what a response shows about its gateway, and returns the error if it is not the node's own.

@@ -42,8 +42,6 @@ pub(crate) struct Conditional {
     pub is_worth_caching: fn(&Response, bool) -> bool,
 }
 
-pub(crate) type ResponseTest = Rc<dyn Fn(&Response) -> bool>;
-
 /// One HTTP request to one node, as a [`Transport`] receives it. `Debug` omits the headers and the body, which may hold
 /// secrets.
 #[derive(Clone)]
@@ -58,8 +56,6 @@ pub struct Request {
     /// does.
     pub(crate) accepts_opaque_response: bool,
     pub(crate) is_health_check: bool,
-    /// Of a health check: returns whether a complete response is that of another cluster than the page's.
-    pub(crate) names_other_cluster: Option<ResponseTest>,
     pub(crate) resend: Resend,
     pub(crate) conditional: Option<Conditional>,
     /// Called with 0 when the headers have arrived, and then with the size of each chunk of the body.
@@ -108,7 +104,6 @@ impl Request {
             max_body_bytes: Self::MAX_BODY_BYTES,
             accepts_opaque_response: false,
             is_health_check: false,
-            names_other_cluster: None,
             resend: Resend::Read,
             conditional: None,
             progress: None,

@@ -430,6 +430,46 @@ fn a_call_does_not_go_to_a_gateway_that_leads_to_another_cluster_when_the_others
     assert!(copies.iter().filter(is_of_node_0).all(is_sound), "{copies:?}");
 }
 
+/// Regression test: the booking was made in the other cluster, with the token.
+#[test]
+fn a_call_does_not_go_to_another_cluster_through_a_gateway_that_has_not_carried_a_check_of_its_node() {
+    for repeat in [Repeat::WithKey, Repeat::Never] {
+        let mut stage = stage_with([Rc::new(working), staging(), Rc::new(working)]);
+        stage.script_url(GATEWAYS[0], always(REFUSED));
+        stage.log.requests.take();
+
+        let api = stage.api;
+        let request = api.post("/x").json(&1);
+        assert_eq!(stage.run(submit(if repeat == Repeat::Never { request.once() } else { request })), Ok(()));
+        let sent = stage.log.requests.take();
+        let mut astray = sent.iter().filter(|request| request.url().starts_with(GATEWAYS[1]));
+        assert!(astray.all(|request| request.header("Authorization").is_none()), "{repeat:?}: {sent:?}");
+    }
+}
+
+#[test]
+fn a_gateway_that_has_led_to_another_cluster_takes_calls_as_soon_as_it_is_repaired_and_needed() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], staging());
+    stage.run(stage.api.perform_health_check());
+
+    stage.script_url(GATEWAYS[0], Rc::new(working));
+    GATEWAYS[1..].iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
+    let (result, took_ms, _) = write(&mut stage, Repeat::WithKey);
+    assert!(result.is_ok() && took_ms < 100 && !blames_a_node(&stage), "{result:?} after {took_ms} ms");
+}
+
+#[test]
+fn only_the_first_call_through_another_gateway_waits_for_a_health_check() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], always(REFUSED));
+    stage.log.requests.take();
+    (0..3).for_each(|_| assert!(write(&mut stage, Repeat::WithKey).0.is_ok()));
+
+    let check = format!("{}/node/0/api/health", GATEWAYS[1]);
+    assert_eq!(stage.log.requests.borrow().iter().filter(|request| request.url() == check).count(), 1);
+}
+
 /// Regression test: an entry was forgotten at a spare, and a node that had crashed was "out of service", without an alert.
 #[test]
 fn a_dead_node_is_not_out_of_service_because_a_gateway_says_so_that_was_only_asked_for_a_second_opinion() {
