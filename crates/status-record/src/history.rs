@@ -9,7 +9,7 @@ use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::merge::merge;
 use crate::witness::{Witness, widened};
-use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, disproof, outdated};
+use crate::{End, Impact, Incident, Kind, Machines, OPEN, Period, Replica, Source, Spans, disproof, outdated};
 
 /// Its times are those of the middle one of the gateways' clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -105,6 +105,7 @@ impl History {
             history.incidents.push(Incident { ended: Some(gap.end), source: Source::Gateways, ..unwatched });
         }
 
+        forget_returned_nodes(&mut history.incidents);
         let unserved = self.times_without_sound_node();
         judge_impact(&mut history.incidents, self.began(), &unserved);
         failover::sort::by_key(&mut history.incidents, |one| Reverse(one.began));
@@ -253,6 +254,24 @@ fn absorb(shared: &mut Incident, own: Incident) {
     shared.requests.longest_ms = shared.requests.longest_ms.max(own.requests.longest_ms);
     shared.by = own.by.or(shared.by.take());
     shared.reason = own.reason.or(shared.reason.take());
+}
+
+/// Takes the nodes that are back out of a stop that lasts, because an operator reads it as what is missing now.
+fn forget_returned_nodes(all: &mut [Incident]) {
+    let is_absence = |one: &&Incident| matches!(one.kind, Kind::Down | Kind::Unreachable | Kind::Maintenance);
+    for place in 0..all.len() {
+        let stop = &all[place];
+        if stop.kind != Kind::Stopped || !stop.is_open() {
+            continue;
+        }
+
+        let absences: Vec<Period> = all.iter().filter(is_absence).flat_map(Incident::node_periods).collect();
+        let has_returned = |node: &String| {
+            let ends = absences.iter().filter(|one| one.node == *node).map(|one| one.ended.unwrap_or(OPEN));
+            ends.max().is_some_and(|end| (stop.began..OPEN).contains(&end))
+        };
+        all[place].subject = stop.subject.iter().filter(|node| !has_returned(node)).cloned().collect();
+    }
 }
 
 fn judge_impact(all: &mut [Incident], record_began: Option<u64>, unserved: &Spans) {

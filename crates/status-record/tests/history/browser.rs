@@ -179,3 +179,15 @@ fn the_browser_adds_the_beginning_that_it_has_seen_in_a_gap_of_the_gateways() {
 
     assert_eq!((fact(&down), down.is_beginning_unseen, down.impact), ((Down, 50, 200), false, Impact::PartlyWatched));
 }
+
+/// Regression test: the stop was "without nodes 1 and 2" beside a row that called node 1 healthy.
+#[test]
+fn a_stop_names_a_node_that_has_returned_only_when_it_is_over() {
+    for (absence, stopped_until, named) in
+        [((100, 200), NOW, ""), ((100, NOW), NOW, "b"), ((100, 200), 300, "b"), ((10, 20), NOW, "b")]
+    {
+        let seen = [(Watched, 1, NOW), (Down, absence.0, absence.1), (Stopped, 100, stopped_until)];
+        let all = history(&[&gateway(&seen)]).with_browser(&[]).incidents;
+        assert_eq!(all.iter().find(|one| one.kind == Stopped).unwrap().subject, words(named), "{seen:?}");
+    }
+}
