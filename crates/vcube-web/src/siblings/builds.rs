@@ -51,7 +51,7 @@ async fn ask(sibling: &Arc<Upstream>, head: &Parts, caller: Caller, places: &Arc
     }
     let (found, body) = sibling.send(head.uri.path(), request).await.ok()?.into_parts();
     // A host of a single-page application may answer with its page for any path.
-    if found.status != StatusCode::OK || headers::media_type(&found.headers) == "text/html" {
+    if found.status != StatusCode::OK || headers::is_web_page(headers::media_type(&found.headers)) {
         return None;
     }
     let mut response = Response::new(Body::new(Relayed::new(body, Some(place), None)));
@@ -91,6 +91,7 @@ mod tests {
     #[tokio::test]
     async fn neither_a_page_nor_an_error_stands_in_for_a_file_and_a_gateway_that_is_asked_asks_no_other() {
         assert!(fetched(Router::new().fallback(Html("<p>")), &[]).await.is_none());
+        assert!(fetched(Router::new().fallback(([("content-type", "Text/HTML")], "<p>")), &[]).await.is_none());
         assert!(fetched(Router::new(), &[]).await.is_none());
         assert!(fetched(Router::new().fallback("let a;"), &[("cache-control", ONLY_IF_CACHED)]).await.is_none());
     }
