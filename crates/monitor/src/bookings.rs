@@ -208,16 +208,18 @@ impl Ledger {
 
     /// Records that a booking has succeeded through this gateway, which is not among the attempts that are [counted](Self::count).
     pub fn note_own_success(&mut self, at: Timestamp) {
-        self.succeeded_here_at = Some(at);
-        self.note_sent_here(at);
-        self.hear_of_success(at);
+        self.note_uncounted_success(at, at);
     }
 
     /// Continues the last booking of an earlier run, which was confirmed `at` this time. It may have been made seconds before.
     pub fn resume_success(&mut self, at: Timestamp) {
-        self.succeeded_here_at = Some(at);
-        self.note_sent_here(at.saturating_sub(ANSWERS_WITHIN));
-        self.hear_of_success(at);
+        self.note_uncounted_success(at.saturating_sub(ANSWERS_WITHIN), at);
+    }
+
+    fn note_uncounted_success(&mut self, sent_at: Timestamp, confirmed_at: Timestamp) {
+        self.succeeded_here_at = Some(confirmed_at);
+        self.note_sent_here(sent_at);
+        self.hear_of_success(confirmed_at);
     }
 
     fn note_sent_here(&mut self, at: Timestamp) {

@@ -229,17 +229,23 @@ fn a_gateway_that_restarts_does_not_bring_back_a_verdict_that_it_had_only_adopte
     assert_eq!(page.gateways[1].status().problems, []);
 }
 
+/// Returns a page with two gateways, 4 s after two nodes without reports have died at night, and the time just before that.
+fn after_loss_of_terse_majority() -> (Page, Timestamp) {
+    let mut page = after(0, &[]);
+    (page.cluster.is_terse, page.is_night) = (true, true);
+    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.pass(20);
+    let before = page.now;
+    page.cluster.defects.extend([(1, Killed), (2, Killed)]);
+    page.pass(4);
+    (page, before)
+}
+
 /// Regression test: "Bookings have resumed" with one node of three, because a confirmation had been held up.
 #[test]
 fn a_booking_disproves_a_stop_at_any_gateway_only_if_it_was_sent_after_the_loss_of_the_nodes() {
     for (is_sent_before, is_stopped) in [(true, true), (false, false)] {
-        let mut page = after(0, &[]);
-        (page.cluster.is_terse, page.is_night) = (true, true);
-        page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
-        page.pass(20);
-        let before = page.now;
-        page.cluster.defects.extend([(1, Killed), (2, Killed)]);
-        page.pass(4);
+        let (mut page, before) = after_loss_of_terse_majority();
         page.gateways[0].confirm(if is_sent_before { before } else { page.now }, page.now);
         page.pass(15);
 
@@ -250,13 +256,7 @@ fn a_booking_disproves_a_stop_at_any_gateway_only_if_it_was_sent_after_the_loss_
 
 #[test]
 fn a_confirmation_that_was_held_up_disproves_no_stop_after_the_restart_of_its_gateway_either() {
-    let mut page = after(0, &[]);
-    (page.cluster.is_terse, page.is_night) = (true, true);
-    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
-    page.pass(20);
-    let before = page.now;
-    page.cluster.defects.extend([(1, Killed), (2, Killed)]);
-    page.pass(4);
+    let (mut page, before) = after_loss_of_terse_majority();
     page.gateways[0].confirm(before, page.now);
     page.pass(5);
 
