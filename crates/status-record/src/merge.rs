@@ -107,6 +107,8 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let failed = || originals.values().map(|one| one.failed_in(&span));
 
     let ended = Some(span.end).filter(|end| *end != OPEN);
+    // Of an incident that lasts, the present counts.
+    let current: Vec<&Incident> = accounts.iter().copied().filter(|one| one.is_open() || ended.is_some()).collect();
     let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
     Some(Incident {
         subject: subject(best, accounts),
@@ -119,9 +121,9 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         failed_attempts: failed().flatten().fold(0, u32::saturating_add),
         has_uncounted_attempts: failed().any(|count| count.is_none()),
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
-        cause: cause(best, accounts, ended.is_none()),
+        cause: cause(best, accounts, &current),
         is_refuted: false,
-        is_probed: accounts.iter().filter(|one| one.is_open() || ended.is_some()).all(|one| one.is_probed),
+        is_probed: current.iter().all(|one| one.is_probed),
         timeline: None,
         reads: None,
         booked_after_ms: None,
@@ -142,13 +144,13 @@ fn is_time_uncertain(span: &Range<u64>, accounts: &[&Incident]) -> bool {
         || (certain.len() < accounts.len() && Spans::from_iter(certain).gaps(span.clone()).total_ms() > TOLERANCE_MS)
 }
 
-fn cause(best: &Incident, accounts: &[&Incident], is_open: bool) -> Option<String> {
+fn cause(best: &Incident, accounts: &[&Incident], current: &[&Incident]) -> Option<String> {
     match best.kind {
         // Travellers may fail at one step first, and then at another.
         Kind::FailingBookings => accounts.iter().max_by_key(|one| one.span().end)?.cause.clone(),
-        // A node has failed only some kind of requests if all gateways say so. Of an incident that lasts, the present counts.
+        // A node has failed only some kind of requests if all gateways say so.
         Kind::FailingCalls => {
-            let mut causes = accounts.iter().filter(|one| one.is_open() || !is_open).map(|one| &one.cause);
+            let mut causes = current.iter().map(|one| &one.cause);
             let first = causes.next()?;
             first.clone().filter(|_| causes.all(|other| other == first))
         }

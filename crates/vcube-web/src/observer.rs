@@ -39,6 +39,8 @@ struct Run {
     /// The id that each has last told, unless it belongs to another cluster.
     ids: Vec<Option<String>>,
     reaches_node: Option<bool>,
+    /// Since when this machine has had no socket for the check of some node.
+    unchecked_since: Option<Timestamp>,
     monitor: Monitor,
     ledger: Ledger,
     reviewed: Timestamp,
@@ -52,6 +54,7 @@ impl Run {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             ids: Vec::new(),
             reaches_node: None,
+            unchecked_since: None,
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
             reviewed: clock::now(),
@@ -81,6 +84,7 @@ impl Run {
         let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
         self.reaches_node = reaches_any(&healths);
+        self.unchecked_since = healths.iter().filter_map(|health| health.unchecked_since).min();
 
         let recorded_ids = record.map(|record| record.complete_ids(&self.ids)).unwrap_or_default();
         let in_maintenance = maintenance::of(nodes, &healths, &recorded_ids, self.monitor.status());
@@ -206,7 +210,7 @@ impl Observer {
                 reads,
                 lost_gateways: lost.collect(),
                 taken_out: (0..nodes.len()).filter(|node| nodes[*node].is_taken_out).collect(),
-                unchecked_since: nodes.iter().filter_map(|node| node.health().unchecked_since).min(),
+                unchecked_since: self.run.unchecked_since,
                 now,
             });
         }
