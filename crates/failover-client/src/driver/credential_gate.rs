@@ -5,7 +5,6 @@ use failover::NodeId;
 use futures_channel::oneshot;
 
 use super::Driver;
-use crate::gateways::Membership as _;
 
 /// While it is closed, only probes and public reads are sent.
 #[derive(Default)]

@@ -13,7 +13,7 @@ use super::results::call_result;
 use super::{Caller, Driver};
 use crate::Error;
 use crate::call::{Access, CallRequest};
-use crate::http::{Headers, Response, TransportError};
+use crate::http::{Headers, Request, Response, TransportError};
 
 /// The id of a direct request's only attempt, which the core never sees.
 const ONLY_ATTEMPT: AttemptId = AttemptId(0);
@@ -46,14 +46,16 @@ impl Driver {
             return Err(Error::unsendable(Unsendable::Request, "the node has left the list"));
         }
 
-        let headers = self.direct_headers(&node_url, request, caller)?;
+        let is_foreign = self.is_foreign(&node_url);
+        let headers = self.direct_headers(is_foreign, request, caller)?;
         if !request.is_read {
             self.0.coalescer.borrow_mut().invalidate();
         }
 
         let started_at = self.now();
         let timeout = request.timeout.unwrap_or_else(|| self.read(|core, _| core.policy().attempt_timeout));
-        let response = self.transmit(http_request(&node_url, request, headers), request.is_streamed);
+        let outgoing = Request { may_leave_cluster: is_foreign, ..http_request(&node_url, request, headers) };
+        let response = self.transmit(outgoing, request.is_streamed);
 
         let mut responses = Vec::new();
         let (result, reason) = match select(response, self.sleep(timeout)).await {
@@ -84,8 +86,8 @@ impl Driver {
     }
 
     /// Returns the headers for a direct request. Another cluster learns nothing about the user or the deployment.
-    fn direct_headers(&self, node_url: &str, request: &CallRequest, caller: &Caller) -> Result<Headers, Error> {
-        if !self.is_foreign(node_url) {
+    fn direct_headers(&self, is_foreign: bool, request: &CallRequest, caller: &Caller) -> Result<Headers, Error> {
+        if !is_foreign {
             return Ok(self.0.header_rules.headers(request, caller.as_deref()));
         }
         if request.access == Access::Authenticated {

@@ -94,6 +94,10 @@ impl DriverState {
         let (index, ..) = core.find(url)?;
         core.node_at(index)
     }
+
+    fn is_foreign(&self, url: &str) -> bool {
+        self.node_with_url(url).is_some_and(|node| self.core.borrow().is_foreign(node))
+    }
 }
 
 impl Driver {

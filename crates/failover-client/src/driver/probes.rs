@@ -30,10 +30,6 @@ impl Membership for DriverState {
         self.core.borrow().cluster().cloned()
     }
 
-    fn is_foreign(&self, node: &str) -> bool {
-        self.node_with_url(node).is_some_and(|node| self.core.borrow().is_foreign(node))
-    }
-
     /// It is a simple request: without custom headers it needs no CORS preflight, which could hang. Only the headers that the
     /// deployment requires are sent, because without them a gateway may answer in place of the node.
     fn health_check(&self, node: &str) -> Request {

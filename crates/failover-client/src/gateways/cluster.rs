@@ -1,32 +1,35 @@
 //! Keeps calls, and the token with them, within the page's cluster. A gateway may have a wrong address for a node, so the core's
 //! verdict on that node holds only for the gateway through which it was checked. A call that takes another one checks it first.
 
+use std::collections::BTreeMap;
+use std::pin::pin;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use failover::NodeUrl;
+use futures_util::future::{Either, select};
 
-use super::Gateways;
 use super::routes::Destination;
 use super::transport::{Forwarding, GatewayError};
+use super::{Gateways, PROBE_TIMEOUT};
 use crate::http::{Request, Response, Transport};
 
 /// What the gateways need to know about clusters.
 pub(crate) trait Membership {
     /// Returns the cluster that the page belongs to; `None` while no node has named one.
     fn cluster(&self) -> Option<Arc<str>>;
-    /// Returns whether a node is known to belong to another one, so that requests to it say nothing about the user.
-    fn is_foreign(&self, node: &str) -> bool;
     fn health_check(&self, node: &str) -> Request;
     /// Returns the cluster that the response to a health check names.
     fn cluster_in(&self, response: &Response) -> Option<Arc<str>>;
 }
 
-/// The gateway through which a node has last answered a health check, and the cluster that it has named.
-#[derive(Debug)]
-pub(super) struct CheckedWay {
-    gateway: usize,
-    cluster: Option<Arc<str>>,
+/// What the health checks of one node have shown.
+#[derive(Debug, Default)]
+pub(super) struct Ways {
+    /// The gateway through which it has last answered, unless it has named another cluster there.
+    checked: Option<usize>,
+    /// For each gateway: the cluster that the last check to pass there has named.
+    clusters: BTreeMap<usize, Arc<str>>,
 }
 
 impl Gateways {
@@ -38,25 +41,31 @@ impl Gateways {
         destination: &Destination,
         transport: &dyn Transport,
     ) -> Forwarding {
+        let Some(node) = destination.node.as_ref().filter(|_| !request.may_leave_cluster) else {
+            return self.send_through(gateway, request, destination, transport).await.into();
+        };
         if request.is_health_check {
-            return self.check_through(gateway, request, destination, transport).await;
+            return self.check_through(gateway, node, request, destination, transport).await;
         }
 
-        if let Some((check, destination)) = self.check_before_call(gateway, destination) {
-            let outcome = self.check_through(gateway, &check, &destination, transport).await;
-            if matches!(outcome, Forwarding::Responded(_, Some(GatewayError::OtherCluster))) {
-                return Forwarding::Withheld;
+        if let Some((check, destination)) = self.check_before_call(gateway, node) {
+            let checking = pin!(self.check_through(gateway, node, &check, &destination, transport));
+            let outcome = select(checking, self.0.runtime.sleep(PROBE_TIMEOUT)).await;
+            match outcome {
+                // The gateway would say the same about the call.
+                Either::Left((refusal, _)) if refusal.was_rejected() || refusal.is_unreachable() => return refusal,
+                _ if self.leads_elsewhere(gateway, node) => return Forwarding::Withheld,
+                _ => {}
             }
         }
         self.send_through(gateway, request, destination, transport).await.into()
     }
 
     /// Returns the health check that has to precede a call through a gateway, if any.
-    fn check_before_call(&self, gateway: usize, call: &Destination) -> Option<(Request, Destination)> {
-        let (membership, node) = self.membership().zip(call.node.as_ref())?;
-        let joined = membership.cluster()?;
-        let is_checked = |way: &CheckedWay| way.gateway == gateway && !differ(way.cluster.as_deref(), Some(&joined));
-        if self.0.checked_ways.borrow().get(node).is_some_and(is_checked) || membership.is_foreign(node.as_str()) {
+    fn check_before_call(&self, gateway: usize, node: &NodeUrl) -> Option<(Request, Destination)> {
+        let membership = self.membership().filter(|membership| membership.cluster().is_some())?;
+        let is_checked = self.0.ways.borrow().get(node).is_some_and(|ways| ways.checked == Some(gateway));
+        if is_checked && !self.leads_elsewhere(gateway, node) {
             return None;
         }
 
@@ -70,41 +79,49 @@ impl Gateways {
     async fn check_through(
         &self,
         gateway: usize,
+        node: &NodeUrl,
         check: &Request,
         destination: &Destination,
         transport: &dyn Transport,
     ) -> Forwarding {
         let result = self.send_through(gateway, check, destination, transport).await;
-        let Some((membership, node)) = self.membership().zip(destination.node.as_ref()) else { return result.into() };
         let Ok((incoming, None)) = result else { return result.into() };
         let response = match incoming.read(check.max_body_bytes, None).await {
             Ok(response) => response,
             Err(error) => return Forwarding::Failed(error),
         };
 
-        let cluster = membership.cluster_in(&response);
-        if differ(cluster.as_deref(), membership.cluster().as_deref()) {
-            self.forget_way(node, gateway);
-            return Forwarding::Responded(response.into(), Some(GatewayError::OtherCluster));
+        if response.is_success() {
+            self.note_cluster(gateway, node, &response);
+            if self.leads_elsewhere(gateway, node) {
+                return Forwarding::Responded(response.into(), Some(GatewayError::OtherCluster));
+            }
         }
-
-        // A plain web server responds in place of a node that is down, and that may be one of any cluster.
+        // A limiter is not asked again before each call. But a plain web server responds with 5xx for a dead node of any cluster.
         if response.status < 500 {
-            self.0.checked_ways.borrow_mut().insert(node.clone(), CheckedWay { gateway, cluster });
+            self.0.ways.borrow_mut().entry(node.clone()).or_default().checked = Some(gateway);
         }
         Forwarding::Responded(response.into(), None)
     }
 
-    fn forget_way(&self, node: &NodeUrl, gateway: usize) {
-        self.0.checked_ways.borrow_mut().retain(|known, way| known != node || way.gateway != gateway);
+    fn note_cluster(&self, gateway: usize, node: &NodeUrl, response: &Response) {
+        let named = self.membership().and_then(|membership| membership.cluster_in(response));
+        let mut ways = self.0.ways.borrow_mut();
+        let clusters = &mut ways.entry(node.clone()).or_default().clusters;
+        match named {
+            Some(cluster) => clusters.insert(gateway, cluster),
+            None => clusters.remove(&gateway),
+        };
+    }
+
+    /// Returns whether a node has last named another cluster than the page's through a gateway.
+    fn leads_elsewhere(&self, gateway: usize, node: &NodeUrl) -> bool {
+        let joined = self.membership().and_then(|membership| membership.cluster());
+        let named = self.0.ways.borrow().get(node).and_then(|ways| ways.clusters.get(&gateway).cloned());
+        named.zip(joined).is_some_and(|(named, joined)| named != joined)
     }
 
     fn membership(&self) -> Option<Rc<dyn Membership>> {
         self.0.membership.upgrade()
     }
-}
-
-/// Returns whether both clusters are known, and are not the same.
-fn differ(one: Option<&str>, other: Option<&str>) -> bool {
-    one.zip(other).is_some_and(|(one, other)| one != other)
 }

@@ -24,8 +24,8 @@ use futures_util::future::{Either, select};
 
 use crate::address;
 use crate::http::{Request, Runtime, Transport};
-use cluster::CheckedWay;
 pub(crate) use cluster::Membership;
+use cluster::Ways;
 use list::{GatewayList, GatewayState};
 use routes::Routes;
 pub use routes::{Route, Sighting};
@@ -60,7 +60,7 @@ struct Shared {
     list: RefCell<GatewayList>,
     routes: RefCell<Routes>,
     membership: Weak<dyn Membership>,
-    checked_ways: RefCell<BTreeMap<NodeUrl, CheckedWay>>,
+    ways: RefCell<BTreeMap<NodeUrl, Ways>>,
     on_sighting: RefCell<Option<SightingListener>>,
     /// When a response last came that only a gateway can have written.
     sighted_at: Cell<Option<Timestamp>>,
@@ -83,7 +83,7 @@ impl Gateways {
             list: RefCell::default(),
             routes: RefCell::default(),
             membership,
-            checked_ways: RefCell::default(),
+            ways: RefCell::default(),
             on_sighting: RefCell::default(),
             sighted_at: Cell::default(),
             waiters: RefCell::default(),

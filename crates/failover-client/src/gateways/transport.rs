@@ -72,8 +72,13 @@ impl From<Result<(Incoming, Option<GatewayError>), TransportError>> for Forwardi
 
 impl Forwarding {
     /// Returns whether the gateway has said that it has not passed the request on.
-    fn was_rejected(&self) -> bool {
+    pub fn was_rejected(&self) -> bool {
         matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
+    }
+
+    /// Returns whether the gateway has said that its connection to the node has failed.
+    pub const fn is_unreachable(&self) -> bool {
+        matches!(self, Self::Responded(_, Some(GatewayError::NodeUnreachable)))
     }
 
     /// Returns whether the gateway has tried to pass the request on, and has not reached the node that was meant.
@@ -209,9 +214,10 @@ impl Gateways {
                 }
             };
 
-            // Of a dead node, the word of its usual gateway counts. Another may lead to another cluster, or mark it as out of service.
-            let tells_less = matches!(last_forwarding, Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)))
-                && forwarding.has_missed_node();
+            // Of a dead node, the word of its usual gateway counts. Another may lead to another cluster, lack the node,
+            // or mark it as out of service.
+            let tells_less =
+                last_forwarding.is_unreachable() && (forwarding.has_missed_node() || forwarding.was_rejected());
             if !tells_less {
                 last_gateway = Some(gateway);
                 last_forwarding = forwarding;

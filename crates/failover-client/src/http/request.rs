@@ -56,6 +56,8 @@ pub struct Request {
     /// does.
     pub(crate) accepts_opaque_response: bool,
     pub(crate) is_health_check: bool,
+    /// It is meant for a node of another cluster, and so says nothing about the user.
+    pub(crate) may_leave_cluster: bool,
     pub(crate) resend: Resend,
     pub(crate) conditional: Option<Conditional>,
     /// Called with 0 when the headers have arrived, and then with the size of each chunk of the body.
@@ -104,6 +106,7 @@ impl Request {
             max_body_bytes: Self::MAX_BODY_BYTES,
             accepts_opaque_response: false,
             is_health_check: false,
+            may_leave_cluster: false,
             resend: Resend::Read,
             conditional: None,
             progress: None,

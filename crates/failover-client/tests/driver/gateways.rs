@@ -2,21 +2,21 @@
 
 use std::rc::Rc;
 
-use failover_client::failover::{NodeState, NodeUrl};
+use failover_client::failover::{FailureReason, NodeState, NodeUrl};
 use failover_client::http::{Request, TransportError};
 use failover_client::{ApiError, Identity};
 
 use crate::scripted::{HEALTH, Reaction, Script, json, json_with};
 use crate::{Stage, submit};
 
-const GATEWAYS: [&str; 3] = ["http://a.test", "http://b.test", "http://c.test"];
-const REFUSED: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
+pub const GATEWAYS: [&str; 3] = ["http://a.test", "http://b.test", "http://c.test"];
+pub const REFUSED: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
 
-fn always(reaction: Reaction) -> Script {
+pub fn always(reaction: Reaction) -> Script {
     Rc::new(move |_| reaction.clone())
 }
 
-fn working(request: &Request) -> Reaction {
+pub fn working(request: &Request) -> Reaction {
     match request.method() {
         "GET" => json(200, HEALTH),
         _ if request.url().contains("/node/0/") => json(200, "{}"),
@@ -24,12 +24,12 @@ fn working(request: &Request) -> Reaction {
     }
 }
 
-fn stage() -> Stage {
+pub fn stage() -> Stage {
     stage_with(GATEWAYS.map(|_| Rc::new(working) as Script))
 }
 
 /// Returns a stage whose gateways have responded like this from the beginning.
-fn stage_with(scripts: [Script; 3]) -> Stage {
+pub fn stage_with(scripts: [Script; 3]) -> Stage {
     let nodes = ["/node/0", "/node/1", "/node/2"].map(NodeUrl::from_normalized);
     let mut stage = Stage::new(0);
     GATEWAYS.iter().zip(scripts).for_each(|(gateway, script)| stage.script_url(gateway, script));
@@ -41,13 +41,13 @@ fn stage_with(scripts: [Script; 3]) -> Stage {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Repeat {
+pub enum Repeat {
     WithKey,
     Never,
 }
 
 /// Sends a write, and returns its result, its duration in milliseconds, and the copies that were sent.
-fn write(stage: &mut Stage, repeat: Repeat) -> (Result<(), ApiError>, u64, Vec<Request>) {
+pub fn write(stage: &mut Stage, repeat: Repeat) -> (Result<(), ApiError>, u64, Vec<Request>) {
     let (api, began) = (stage.api, stage.api.now());
     let request = api.post("/x").json(&1);
     let result = stage.run(submit(if repeat == Repeat::Never { request.once() } else { request }));
@@ -55,7 +55,7 @@ fn write(stage: &mut Stage, repeat: Repeat) -> (Result<(), ApiError>, u64, Vec<R
     (result, api.now().since(began).as_millis() as u64, copies)
 }
 
-fn blames_a_node(stage: &Stage) -> bool {
+pub fn blames_a_node(stage: &Stage) -> bool {
     stage.api.journal_since(0).iter().any(|entry| entry.event.new_state().is_some_and(|to| to != NodeState::Healthy))
 }
 
@@ -365,111 +365,6 @@ fn a_lost_gateway_is_found_again_as_soon_as_that_is_asked_for() {
     assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
 }
 
-/// Returns the script of a gateway whose addresses lead to another cluster.
-fn staging() -> Script {
-    always(json(200, r#"{"status":"UP","features":["idempotency-key"],"clusterId":"staging"}"#))
-}
-
-fn foreign_nodes(stage: &Stage) -> usize {
-    stage.api.snapshot().nodes.iter().filter(|node| node.foreign).count()
-}
-
-/// Regression test: the page went on asking through that gateway, and did without a sound node for as long as it was open.
-#[test]
-fn a_node_is_reached_around_a_gateway_that_leads_to_another_cluster() {
-    let mut stage = stage();
-    stage.script_url(GATEWAYS[0], staging());
-    stage.run(stage.api.perform_health_check());
-    assert_eq!(foreign_nodes(&stage), 0);
-
-    let (result, _, copies) = write(&mut stage, Repeat::Never);
-    assert!(result.is_ok() && copies.iter().all(|copy| copy.url().starts_with(GATEWAYS[1])), "{copies:?}");
-}
-
-#[test]
-fn a_dead_node_is_down_and_its_calls_do_not_go_on_to_a_gateway_that_leads_to_another_cluster() {
-    let mut stage = stage();
-    let without_nodes = always(json(502, r#"{"error":"node_unreachable"}"#));
-    [0, 2].iter().for_each(|gateway| stage.script_url(GATEWAYS[*gateway], without_nodes.clone()));
-    stage.script_url(GATEWAYS[1], staging());
-    stage.run(stage.api.perform_health_check());
-    assert_eq!(foreign_nodes(&stage), 0);
-
-    let (result, _, copies) = write(&mut stage, Repeat::WithKey);
-    assert!(result.is_err() && copies.iter().all(|copy| !copy.url().starts_with(GATEWAYS[1])), "{copies:?}");
-}
-
-#[test]
-fn a_cluster_that_all_gateways_lead_to_is_foreign_until_the_operator_chooses_it() {
-    let mut stage = stage();
-    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, staging()));
-    stage.run(stage.api.perform_health_check());
-    assert_eq!(foreign_nodes(&stage), 3);
-
-    assert_eq!(stage.api.follow_cluster(0), Ok(()));
-    stage.run(stage.api.perform_health_check());
-    stage.script_url(GATEWAYS[0], always(REFUSED));
-    assert!(write(&mut stage, Repeat::Never).0.is_ok() && !blames_a_node(&stage));
-}
-
-#[test]
-fn a_page_that_opens_goes_around_a_gateway_that_leads_to_another_cluster_at_once() {
-    assert_eq!(foreign_nodes(&stage_with([Rc::new(working), staging(), Rc::new(working)])), 0);
-}
-
-#[test]
-fn a_call_does_not_go_to_a_gateway_that_leads_to_another_cluster_when_the_others_die() {
-    let mut stage = stage();
-    stage.script_url(GATEWAYS[0], staging());
-    stage.run(stage.api.perform_health_check());
-    GATEWAYS[1..].iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
-
-    let (.., copies) = write(&mut stage, Repeat::WithKey);
-    let is_of_node_0 = |copy: &&Request| copy.url().contains("/node/0/");
-    let is_sound = |copy: &Request| GATEWAYS[1..].iter().any(|gateway| copy.url().starts_with(gateway));
-    assert!(copies.iter().filter(is_of_node_0).all(is_sound), "{copies:?}");
-}
-
-/// Regression test: the booking was made in the other cluster, with the token.
-#[test]
-fn a_call_does_not_go_to_another_cluster_through_a_gateway_that_has_not_carried_a_check_of_its_node() {
-    for repeat in [Repeat::WithKey, Repeat::Never] {
-        let mut stage = stage_with([Rc::new(working), staging(), Rc::new(working)]);
-        stage.script_url(GATEWAYS[0], always(REFUSED));
-        stage.log.requests.take();
-
-        let api = stage.api;
-        let request = api.post("/x").json(&1);
-        assert_eq!(stage.run(submit(if repeat == Repeat::Never { request.once() } else { request })), Ok(()));
-        let sent = stage.log.requests.take();
-        let mut astray = sent.iter().filter(|request| request.url().starts_with(GATEWAYS[1]));
-        assert!(astray.all(|request| request.header("Authorization").is_none()), "{repeat:?}: {sent:?}");
-    }
-}
-
-#[test]
-fn a_gateway_that_has_led_to_another_cluster_takes_calls_as_soon_as_it_is_repaired_and_needed() {
-    let mut stage = stage();
-    stage.script_url(GATEWAYS[0], staging());
-    stage.run(stage.api.perform_health_check());
-
-    stage.script_url(GATEWAYS[0], Rc::new(working));
-    GATEWAYS[1..].iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
-    let (result, took_ms, _) = write(&mut stage, Repeat::WithKey);
-    assert!(result.is_ok() && took_ms < 100 && !blames_a_node(&stage), "{result:?} after {took_ms} ms");
-}
-
-#[test]
-fn only_the_first_call_through_another_gateway_waits_for_a_health_check() {
-    let mut stage = stage();
-    stage.script_url(GATEWAYS[0], always(REFUSED));
-    stage.log.requests.take();
-    (0..3).for_each(|_| assert!(write(&mut stage, Repeat::WithKey).0.is_ok()));
-
-    let check = format!("{}/node/0/api/health", GATEWAYS[1]);
-    assert_eq!(stage.log.requests.borrow().iter().filter(|request| request.url() == check).count(), 1);
-}
-
 /// Regression test: an entry was forgotten at a spare, and a node that had crashed was "out of service", without an alert.
 #[test]
 fn a_dead_node_is_not_out_of_service_because_a_gateway_says_so_that_was_only_asked_for_a_second_opinion() {
@@ -480,5 +375,19 @@ fn a_dead_node_is_not_out_of_service_because_a_gateway_says_so_that_was_only_ask
         stage.script_url(GATEWAYS[marking], always(json_with(502, UNREACHABLE, "X-Node-Maintenance", true)));
         stage.run(stage.api.perform_health_check());
         assert_eq!(stage.api.in_maintenance().iter().any(|(node, ..)| *node == 0), is_out);
+    }
+}
+
+/// Regression test: the advice for a dead node became "restart", because the 503 of the spare looked like a frozen node's proxy.
+#[test]
+fn a_dead_node_fails_as_its_gateway_says_although_the_others_do_not_list_it_or_are_full() {
+    for error in ["node_not_listed", "gateway_busy"] {
+        let mut stage = stage();
+        let declining = always(json(503, &format!(r#"{{"error":"{error}"}}"#)));
+        GATEWAYS.iter().chain(&["/node/"]).for_each(|gateway| stage.script_url(gateway, declining.clone()));
+        stage.script_url(GATEWAYS[0], always(json(502, r#"{"error":"node_unreachable"}"#)));
+
+        let check = stage.run(stage.api.probe_node(0)).unwrap().unwrap();
+        assert_eq!(check.result, Err(FailureReason::Status(502)), "{error}");
     }
 }

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod clusters;
 mod conditional;
 mod credentials;
 mod drill;
