@@ -22,15 +22,30 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
 }
 
 /// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review, and
-/// the `recorded` ids include those that only an earlier process has heard.
-pub fn of(nodes: &[Node], healths: &[Health], recorded: &[Option<String>], status: &Status) -> Vec<bool> {
+/// the `recorded` ids include those that only an earlier process has heard. A node that `is_foreign` speaks of another cluster,
+/// whose ids may be the same.
+pub fn of(
+    nodes: &[Node],
+    healths: &[Health],
+    is_foreign: &[bool],
+    recorded: &[Option<String>],
+    status: &Status,
+) -> Vec<bool> {
     let unlisted = status.is_checked().then(|| status.unlisted_ids.as_deref().unwrap_or_default());
-    let in_cluster = in_cluster(healths, recorded, unlisted);
+    let in_cluster = in_cluster(healths, is_foreign, recorded, unlisted);
     nodes.iter().zip(in_cluster).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
 /// `unlisted` are the ids of the members that the gateway may not list; `None` while the nodes have yet to name them.
-fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[String]>) -> Vec<bool> {
+fn in_cluster(
+    nodes: &[Health],
+    is_foreign: &[bool],
+    recorded: &[Option<String>],
+    unlisted: Option<&[String]>,
+) -> Vec<bool> {
+    let is_member = |index: usize| is_foreign.get(index) != Some(&true);
+    let members = || (0..nodes.len()).filter(|index| is_member(*index)).map(|index| &nodes[index]);
+
     // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
     // one that was heard last.
     let standing = |node: &Health| match node.report() {
@@ -40,17 +55,17 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
         Some(_) => (true, true, None, None),
         None => (false, false, None, node.heard_at),
     };
-    let best = nodes.iter().map(standing).max();
+    let best = members().map(standing).max();
     let is_believed = |node: &Health| Some(standing(node)) == best;
     let listed: BTreeSet<&String> =
-        nodes.iter().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
+        members().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
     // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
     // have one of the listed ids that no other has. Otherwise it goes by its record: by the id, or by the last state.
-    let ids: Vec<&String> = nodes.iter().filter_map(|node| node.last_report.id.as_ref()).collect();
+    let ids: Vec<&String> = members().filter_map(|node| node.last_report.id.as_ref()).collect();
     let is_unlisted = |id: &String| unlisted.is_some_and(|ids| ids.contains(id));
     let unclaimed = listed.iter().filter(|id| !ids.contains(id) && !is_unlisted(id)).count();
-    let can_tell = unlisted.is_some() && unclaimed >= nodes.len() - ids.len();
-    let is_any_heard = nodes.iter().any(|node| node.heard_at.is_some());
+    let can_tell = unlisted.is_some() && unclaimed >= members().count() - ids.len();
+    let is_any_heard = members().any(|node| node.heard_at.is_some());
     // The record may have an id twice, if a machine has moved to the address of another.
     let is_unique =
         |id: &String| !ids.contains(&id) && recorded.iter().flatten().filter(|other| *other == id).count() == 1;
@@ -62,7 +77,11 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
         _ => node.is_in_maintenance && (unclaimed > 0 || !is_any_heard),
     };
     let is_marked = |node: &Health| is_believed(node) && node.last_report.is_marked;
-    nodes.iter().enumerate().map(|(index, node)| is_listed(index, node) || is_marked(node)).collect()
+    nodes
+        .iter()
+        .enumerate()
+        .map(|(index, node)| is_member(index) && (is_listed(index, node) || is_marked(node)))
+        .collect()
 }
 
 #[cfg(test)]
@@ -72,7 +91,7 @@ mod tests {
     use super::*;
 
     fn in_cluster(nodes: &[Health]) -> Vec<bool> {
-        super::in_cluster(nodes, &[], Some(&[]))
+        super::in_cluster(nodes, &[], &[], Some(&[]))
     }
 
     fn up(id: impl Into<Value>, listed: Value) -> Health {
@@ -108,6 +127,17 @@ mod tests {
         assert_eq!(in_cluster(&[up("a", json!("8")), stopped(8, json!([8]))]), [false, false]);
     }
 
+    /// Regression test: a crash raised no alert, because a staging cluster had taken its node with the same id out of service.
+    #[test]
+    fn a_maintenance_holds_only_within_its_cluster() {
+        for (ours, theirs, expected) in
+            [(json!([]), json!([1]), [false; 3]), (json!([1]), json!([]), [false, true, false])]
+        {
+            let nodes = [up(0, ours), stopped(1, json!([])), up(1, theirs)];
+            assert_eq!(super::in_cluster(&nodes, &[false, false, true], &[], Some(&[])), expected);
+        }
+    }
+
     #[test]
     fn a_node_without_a_quorum_is_believed_only_if_none_has_one() {
         let behind = || Health::after(&[Some(json!({ "nodeId": 1, "quorum": false, "maintenance": [0] }))]);
@@ -134,9 +164,9 @@ mod tests {
     fn a_node_that_was_never_seen_is_not_taken_for_an_unlisted_member() {
         let nodes = [up(0, json!([4])), never_seen()];
 
-        assert_eq!(super::in_cluster(&nodes, &[], None), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, &[], Some(&["4".into()])), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, &[], Some(&["3".into()])), [false, true]);
+        assert_eq!(super::in_cluster(&nodes, &[], &[], None), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, &[], &[], Some(&["4".into()])), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, &[], &[], Some(&["3".into()])), [false, true]);
     }
 
     /// Regression test: after a restart of the gateway, a node in maintenance was recorded as down beside a dead one.
@@ -156,7 +186,7 @@ mod tests {
     #[test]
     fn an_id_that_the_record_has_for_two_silent_nodes_puts_neither_into_maintenance() {
         let nodes = [up(0, json!([1])), Health::after(&[None]), Health::after(&[None])];
-        let by_record = |ids: [&str; 3]| super::in_cluster(&nodes, &ids.map(|id| Some(id.to_owned())), Some(&[]));
+        let by_record = |ids: [&str; 3]| super::in_cluster(&nodes, &[], &ids.map(|id| Some(id.to_owned())), Some(&[]));
         assert_eq!([by_record(["0", "1", "2"]), by_record(["0", "1", "1"])], [[false, true, false], [false; 3]]);
     }
 }

@@ -87,7 +87,7 @@ impl Run {
         self.unchecked_since = healths.iter().filter_map(|health| health.unchecked_since).min();
 
         let recorded_ids = record.map(|record| record.complete_ids(&self.ids)).unwrap_or_default();
-        let in_maintenance = maintenance::of(nodes, &healths, &recorded_ids, self.monitor.status());
+        let in_maintenance = maintenance::of(nodes, &healths, &is_foreign, &recorded_ids, self.monitor.status());
 
         let mut observations = Vec::new();
         for (index, is_in_maintenance) in in_maintenance.into_iter().enumerate() {
