@@ -6,7 +6,8 @@ use std::sync::{Arc, Mutex};
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use axum::http::header::AUTHORIZATION;
+use axum::body::Bytes;
+use axum::http::header::{AUTHORIZATION, CONTENT_ENCODING};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
 use monitor::{Read, ReadAttempt, ReadOutcome, Step};
@@ -14,6 +15,8 @@ use serde::Deserialize;
 
 use super::{HASHER, MOST_KEPT, Tally, patience, time_limit};
 use crate::{clock, headers, locked};
+
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
 pub struct Reading {
@@ -30,6 +33,8 @@ pub struct Reading {
     waits_since: Option<Instant>,
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
+    /// The body is that of a success, can be read here, and has yet to show that it is JSON.
+    awaits_json: bool,
 }
 
 impl Reading {
@@ -54,12 +59,23 @@ impl Reading {
         };
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
-        Some(Self { tally: tally.clone(), kind, order, began, patience, due, waits_since: Some(began), outcome: None })
+        Some(Self {
+            tally: tally.clone(),
+            kind,
+            order,
+            began,
+            patience,
+            due,
+            waits_since: Some(began),
+            outcome: None,
+            awaits_json: false,
+        })
     }
 
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         self.waits_since = None;
+        self.awaits_json = status.is_success() && !headers.contains_key(CONTENT_ENCODING);
         self.outcome = match status.as_u16() {
             200..300 if headers::is_web_page(headers::media_type(headers)) => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
@@ -72,9 +88,23 @@ impl Reading {
     }
 
     /// Takes what has come of waiting for the next part of the body.
-    pub fn follow<Data, Error>(&mut self, part: &Poll<Option<Result<Data, Error>>>) {
+    pub fn follow<Error>(&mut self, part: &Poll<Option<Result<Bytes, Error>>>) {
         self.waits_since = part.is_pending().then(|| self.waits_since.unwrap_or_else(Instant::now));
-        if matches!(part, Poll::Ready(Some(Err(_)))) {
+        match part {
+            Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
+            Poll::Ready(Some(Ok(data))) if self.awaits_json => self.look_at_beginning(data),
+            _ => {}
+        }
+    }
+
+    /// Pages read JSON under any media type, and can do nothing with a notice such as "Back soon".
+    fn look_at_beginning(&mut self, data: &[u8]) {
+        let Some(first) = data.iter().find(|byte| !byte.is_ascii_whitespace() && !BYTE_ORDER_MARK.contains(byte))
+        else {
+            return;
+        };
+        self.awaits_json = false;
+        if !matches!(first, b'[' | b'{') {
             self.outcome = Some(ReadOutcome::Failed);
         }
     }
@@ -123,7 +153,7 @@ impl Drop for Reading {
 
 #[cfg(test)]
 mod tests {
-    use axum::body::{Body, Bytes};
+    use axum::body::Body;
     use axum::response::Html;
     use axum::{Json, Router};
     use futures_util::StreamExt as _;
@@ -221,7 +251,7 @@ mod tests {
 
     /// Regression test: everything was said to work while a proxy cut off the seats.
     #[tokio::test]
-    async fn a_read_has_failed_if_its_body_breaks_off_or_is_a_web_page() {
+    async fn a_read_has_failed_if_its_body_breaks_off_or_is_no_json() {
         let breaking = async || {
             let parts = futures_util::stream::iter([Ok("["), Err("cut")]);
             Body::from_stream(parts.then(async |part| {
@@ -232,6 +262,10 @@ mod tests {
         let cases = [
             (Router::new().fallback(Json([1])), ReadOutcome::Served),
             (Router::new().fallback(Html("Welcome")), ReadOutcome::Failed),
+            (Router::new().fallback("Back soon"), ReadOutcome::Failed),
+            (Router::new().fallback(([("content-type", "application/json")], "<error/>")), ReadOutcome::Failed),
+            (Router::new().fallback("\u{feff}\n [1]"), ReadOutcome::Served),
+            (Router::new().fallback(([("content-encoding", "br")], "unreadable here")), ReadOutcome::Served),
             (Router::new().fallback(breaking), ReadOutcome::Failed),
         ];
 
