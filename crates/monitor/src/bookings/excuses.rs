@@ -81,7 +81,8 @@ pub fn has_other_problem(index: usize, status: &Status) -> bool {
     }
 
     let explains_failures = |key| matches!(key, Key::CutOff(_) | Key::Lagging(_));
-    node.contact != Contact::Steady
+    !node.is_member
+        || node.contact != Contact::Steady
         || node.maintenance.is_some()
         || node.problems.iter().any(|problem| explains_failures(problem.key))
 }

@@ -1,9 +1,12 @@
 //! What a gateway concludes from the reads that precede a booking.
 
-use monitor::{Bookings, Experience, Failing, Fault, Key, Ledger, Observation, Read, ReadAttempt, ReadOutcome, Step};
+use monitor::{
+    Bookings, Experience, Failing, Fault, Key, Ledger, Observation, Read, ReadAttempt, ReadOutcome, Status, Step,
+};
 
 use crate::cluster::Defect::{CannotReach, Killed};
 use crate::ledger::{blamed_after, second};
+use crate::observer::Observer;
 use crate::page::Page;
 use crate::rules::after;
 
@@ -105,15 +108,14 @@ fn a_node_whose_failures_would_be_excused_does_not_show_that_people_can_book() {
 }
 
 /// Returns whether bookings count as failing after half a minute in which new travellers meet with these reads every second.
-fn shuts_out(reads: &[(usize, Read, ReadOutcome)]) -> bool {
-    let page = after(0, &[]);
+fn shuts_out(status: &Status, reads: &[(usize, Read, ReadOutcome)]) -> bool {
     let mut ledger = Ledger::default();
     for at in 1..30 {
         for &(node, kind, outcome) in reads {
             let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
-            ledger.count_read(node, read, page.status(), second(at));
+            ledger.count_read(node, read, status, second(at));
         }
-        ledger.count(&[], page.status(), second(at));
+        ledger.count(&[], status, second(at));
     }
     ledger.review(second(30)).failures.is_some()
 }
@@ -124,7 +126,10 @@ fn travellers_who_get_the_seats_need_no_departures_but_not_the_other_way_round()
         [(Read::Seats, Read::Departures, true), (Read::Departures, Read::Seats, false)]
     {
         let failed = [0, 1, 2].map(|node| (node, failing, ReadOutcome::Failed));
-        assert_eq!(shuts_out(&[&failed[..], &[(0, served, ReadOutcome::Served)]].concat()), is_shut_out);
+        assert_eq!(
+            shuts_out(after(0, &[]).status(), &[&failed[..], &[(0, served, ReadOutcome::Served)]].concat()),
+            is_shut_out
+        );
     }
 }
 
@@ -141,7 +146,16 @@ fn what_failed_before_a_restart_of_the_gateway_is_over_when_that_kind_is_served(
 
 #[test]
 fn clients_that_leave_a_sound_node_untried_do_not_show_that_nobody_gets_the_seats() {
-    assert!(!shuts_out(&[0, 1].map(|node| (node, Read::Seats, ReadOutcome::Failed))));
+    assert!(!shuts_out(after(0, &[]).status(), &[0, 1].map(|node| (node, Read::Seats, ReadOutcome::Failed))));
+}
+
+/// Regression test: no outage was found, because no traveller had tried the node of a staging cluster.
+#[test]
+fn a_node_of_another_cluster_is_none_that_travellers_could_still_try() {
+    let mut observer = Observer::start();
+    observer.nodes[2].is_foreign = true;
+    observer.pass(20);
+    assert!(shuts_out(observer.status(), &[0, 1].map(|node| (node, Read::Seats, ReadOutcome::Failed))));
 }
 
 /// Regression test: "Everything is working" while nobody could sign in.
