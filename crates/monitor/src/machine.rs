@@ -167,13 +167,12 @@ impl Monitor {
         let is_opening = self.lookout.is_opening();
 
         for (node, log) in logs.into_iter().enumerate() {
+            let if_planned = self.evidence[node].is_planned().then(|| self.tracks.nodes[node].clone());
             self.tracks.update_node(node, &diagnosis, log, is_opening, now);
             let tracks = &mut self.tracks.nodes[node];
             tracks.absent.backdate(self.evidence[node].fell_silent(now));
-            if self.evidence[node].is_planned() {
-                // If it is still absent after its maintenance, the problem begins then.
-                tracks.absent = Track::SEEN_ABSENT;
-                tracks.forget_relapses();
+            if let Some(before) = if_planned {
+                tracks.excuse_absence(&before, now);
             }
             if self.evidence[node].maintenance() == Some(Maintenance::OutOfService) {
                 tracks.postpone(now);
@@ -226,14 +225,26 @@ impl Monitor {
         self.tracks.experience.lost_at.is_some_and(|at| self.lookout.now.since(at) < FAILURES_SHOW_WITHIN)
     }
 
+    fn compare_logs_with_leader(&mut self) {
+        let witnesses = self.evidence.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
+        let leader = witnesses.filter(|facts| facts.leads && facts.quorum == Some(true)).max_by_key(|facts| facts.term);
+        for (replication, evidence) in self.replication.iter_mut().zip(&self.evidence) {
+            if let Some(facts) = evidence.facts() {
+                replication.compare(facts, leader);
+            }
+        }
+    }
+
     fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {
-        let committed = highest_commit(&self.evidence);
+        self.compare_logs_with_leader();
+        let committed = highest_commit(&self.evidence, &self.replication);
         if self.committed.is_some() && committed > self.committed {
             self.progressed = Some(now);
         }
-        // If all nodes say less, the cluster was restored from a backup.
-        let do_all_answer = self.evidence.iter().all(Evidence::is_witness);
-        self.committed = if do_all_answer { committed } else { self.committed.max(committed) };
+        // If all nodes or their leader say less, the cluster was restored from a backup.
+        let may_go_back = self.evidence.iter().all(Evidence::is_witness)
+            || self.replication.iter().any(Replication::has_discarded_entries);
+        self.committed = if may_go_back { committed } else { self.committed.max(committed) };
 
         let tracks = &self.tracks;
         let review = |(node, replication): (usize, &mut Replication)| {
@@ -469,8 +480,9 @@ impl Monitor {
 }
 
 /// A node without a majority is ahead of one with a majority only if that was restored from a backup.
-fn highest_commit(nodes: &[Evidence]) -> Option<u64> {
-    let facts = nodes.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
+fn highest_commit(nodes: &[Evidence], logs: &[Replication]) -> Option<u64> {
+    let telling = nodes.iter().zip(logs).filter(|(node, log)| node.is_witness() && !log.has_discarded_entries());
+    let facts = telling.filter_map(|(node, _)| node.facts());
     facts.filter_map(|facts| Some((facts.quorum != Some(false), facts.committed?))).max().map(|(_, index)| index)
 }
 

@@ -10,18 +10,58 @@ use crate::{Fault, NodeFacts};
 pub struct Replication {
     /// A log index that the node has yet to apply, and since when it is known to be committed.
     owed: Option<(u64, Timestamp)>,
+    surplus: Option<Surplus>,
     is_lagging: Option<bool>,
     /// How many committed entries it had not applied when it was last checked.
     lag: Option<u64>,
 }
 
+/// A node has applied more than its leader has committed. That is so for a moment if it was checked last. It stays so if the others
+/// were restored from a backup, and the node then takes no new entries, because it has discarded ones in their place.
+#[derive(Clone, Copy, Debug)]
+struct Surplus {
+    applied: u64,
+    /// When that was first seen, and what the leader had committed then.
+    since: Timestamp,
+    committed_then: u64,
+    /// For how long the leader has gone on saying less, and how many entries it has committed meanwhile.
+    lasted: Duration,
+    missed: u64,
+}
+
 impl Replication {
+    /// Compares the node's log with that of a `leader` that has a majority.
+    pub fn compare(&mut self, facts: &NodeFacts, leader: Option<&NodeFacts>) {
+        self.surplus.take_if(|known| Some(known.applied) != facts.applied);
+        let (Some(applied), Some(since)) = (facts.applied, facts.reported_at) else { return };
+        let Some(&NodeFacts { committed: Some(committed), reported_at: Some(led_at), .. }) = leader else { return };
+        if applied <= committed {
+            self.surplus = None;
+            return;
+        }
+
+        let new = Surplus { applied, since, committed_then: committed, lasted: Duration::ZERO, missed: 0 };
+        let surplus = self.surplus.get_or_insert(new);
+        surplus.lasted = led_at.since(surplus.since);
+        surplus.missed = committed.saturating_sub(surplus.committed_then);
+    }
+
+    /// Returns whether the node has entries that the cluster has discarded, so that its log is no measure for the others.
+    pub fn has_discarded_entries(&self) -> bool {
+        self.surplus.is_some_and(|surplus| surplus.lasted > CHECKED_TOGETHER)
+    }
+
     /// Compares the node's log with the highest index that any node has `committed`.
     pub fn review(&mut self, facts: &NodeFacts, committed: u64, now: Timestamp) -> Finding {
         if facts.is_throttled {
             return Finding::Unknown;
         }
         let NodeFacts { applied: Some(applied), reported_at: Some(at), .. } = *facts else { return Finding::Absent };
+
+        if let Some(surplus) = self.surplus.filter(|surplus| surplus.missed > 0 && surplus.lasted >= APPLIES_WITHIN) {
+            self.is_lagging = Some(true);
+            return Finding::Present(Fault::Lagging { entries: surplus.missed });
+        }
 
         let entries = committed.saturating_sub(applied);
         match self.owed {

@@ -306,9 +306,16 @@ impl NodeTracks {
         }
     }
 
-    /// Gives the node a clean slate.
-    pub fn forget_relapses(&mut self) {
-        self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
+    /// Forgets the absence of a node in maintenance. If that outlasts the maintenance, the problem begins then. The relapses from
+    /// `before` this review go on counting only if they have made the node unstable, because it may return unrepaired.
+    pub fn excuse_absence(&mut self, before: &Self, now: Timestamp) {
+        self.absent = Track::SEEN_ABSENT;
+        self.absent.relapses = before.absent.relapses;
+        self.absent.relapses.review(now);
+
+        if before.unstable.recorded().is_none() {
+            self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
+        }
     }
 
     /// Lets the problems that outlast a maintenance begin at its end.

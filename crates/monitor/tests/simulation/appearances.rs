@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, Role, Timestamp};
 use monitor::{
-    Bookings, Experience, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Recorded, Remedy, Reply,
-    View,
+    Bookings, Experience, Fault, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Recorded, Remedy,
+    Reply, View,
 };
 use serde_json::json;
 
@@ -247,6 +247,28 @@ fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     observer.pass(15);
 
     assert_eq!((observer.status().bookings, observer.remedies()), (Bookings::Yes, vec![(Remedy::RepairLink, vec![2])]));
+}
+
+/// Regression test: the leader "lagged", and the node with the discarded entries was "healthy".
+#[test]
+fn a_node_that_follows_a_restored_leader_lags_once_that_has_written_entries_which_it_does_not_take() {
+    let mut observer = Observer::settled();
+    for (index, remedies) in [(500, vec![]), (510, vec![(Remedy::ReadLog, vec![2])])] {
+        observer.nodes[..2].iter_mut().for_each(|node| node.health.commit_index = Some(index));
+        observer.pass(15);
+        assert_eq!(observer.remedies(), remedies);
+    }
+    assert_eq!(observer.status().problems[0].fault, Fault::Lagging { entries: 10 });
+}
+
+#[test]
+fn a_follower_that_is_always_checked_later_than_its_leader_does_not_lag() {
+    let mut observer = Observer::settled();
+    for index in 1_000..1_030 {
+        observer.nodes.iter_mut().zip(index..).for_each(|(node, index)| node.health.commit_index = Some(index));
+        observer.pass(1);
+        assert_eq!(observer.status().problems, []);
+    }
 }
 
 /// Regression test: the gateway on the minority's side of a partition advised to restart the working leader.
