@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::witness::{Witness, widened};
-use crate::{Kind, OPEN, Spans};
+use crate::{Incident, Kind, OPEN, Spans};
 
 /// The kinds that a gateway has from the word of the nodes, and not from its own requests.
 const REPORTED: [Kind; 5] =
@@ -65,6 +65,12 @@ fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
         // Without reports, it calls a node down that still leads.
         let down: Spans = witness.times_of(&(Kind::Down, nodes.clone())).collect();
         blind.extend(down.iter().flat_map(|time| witness.leaderless.within(time)));
+    }
+
+    if *kind == Kind::UnlistedDown {
+        // It takes a listed member for an unlisted one while its address for that leads to another cluster.
+        let astray = witness.incidents.values().flatten().filter(|one| one.kind == Kind::Misconfigured);
+        blind.extend(astray.map(Incident::span));
     }
 
     let watching = witness.runs.iter().filter(|run| run.watches(nodes));

@@ -106,3 +106,15 @@ fn a_maintenance_in_the_configuration_of_one_gateway_excuses_no_node_at_another(
         assert_eq!([all.open().any(|one| one.kind == Down), recorded.out_of_service.is_empty()], [is_configured; 2]);
     }
 }
+
+/// Regression test: the outage left the list when it ended, and "members that are not in the list" had been down instead.
+#[test]
+fn a_gateway_whose_address_for_a_node_leads_to_another_cluster_neither_refutes_its_death_nor_renames_it() {
+    let astray = [ALWAYS, (Misconfigured, 50, NOW), (UnlistedDown, 104, 200)];
+    let found = |kind, other: &[Fact]| of_kind(kind, &astray, other);
+    assert_eq!(
+        [Down, UnlistedDown].map(|kind| found(kind, &[ALWAYS, (Down, 100, 200)])),
+        [vec![(Down, 100, 200)], vec![]]
+    );
+    assert_eq!(found(UnlistedDown, &[(Watched, 300, NOW)]), [(UnlistedDown, 104, 200)], "nobody else has watched");
+}
