@@ -4,7 +4,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use futures_util::future::{Either, select};
-use gloo_net::http::RequestBuilder;
+use gloo_net::http::{Headers, RequestBuilder};
 use status_record::{CLOCK_HEADER, FORMAT, PATH, Page};
 use web_sys::{AbortController, RequestCache};
 
@@ -12,7 +12,7 @@ use super::Runtime;
 use super::client::{self, AbortOnDrop, fetched, whole_body};
 
 pub(crate) enum StatusAnswer {
-    /// A page of the record, with the time on the gateway's clock unless a proxy has removed that header.
+    /// A page of the record, with the time on the gateway's clock unless a proxy has removed the headers that tell it.
     Page(Box<Page>, Option<u64>),
     /// The server keeps no record that this version can read.
     Unsupported,
@@ -44,10 +44,19 @@ async fn fetch_status(url: &str, controller: Option<&AbortController>) -> Option
         return None;
     }
 
-    let clock_ms = response.headers().get(CLOCK_HEADER).and_then(|ms| ms.parse().ok());
+    let clock_ms = clock_ms(&response.headers());
     let body = whole_body(&response).await?;
     match serde_json::from_slice::<Page>(&body) {
         Ok(page) if page.format == FORMAT => Some(StatusAnswer::Page(Box::new(page), clock_ms)),
         _ => Some(StatusAnswer::Unsupported),
     }
+}
+
+/// Returns the gateway's time. A proxy that passes on only the standard headers leaves the second, whose middle is off the least.
+fn clock_ms(headers: &Headers) -> Option<u64> {
+    let of_date = || {
+        let ms = js_sys::Date::parse(&headers.get("date")?);
+        ms.is_finite().then(|| ms as u64 + 500)
+    };
+    headers.get(CLOCK_HEADER).and_then(|ms| ms.parse().ok()).or_else(of_date)
 }
