@@ -135,7 +135,7 @@ impl Driver {
     /// A monitor knows nodes by their positions, so each list has one of its own.
     fn begin_list(self, list: u32) {
         let now = self.operator.api.now();
-        let records = if self.reads_records() { Records::of_site() } else { Records::default() };
+        let records = if self.reads_records() { self.state.read_value().records.of_site() } else { Records::default() };
         publish(self.operator.sources, Sources { are_asked: records.is_empty(), ..Sources::default() });
         publish(self.operator.gateways, GatewayTrouble::default());
         publish(self.operator.round, Round { is_in_progress: false, ..self.operator.round.get() });
@@ -289,10 +289,11 @@ impl Driver {
                 join_all(missing.into_iter().map(|record| self.load_records(record, list))).await;
             }
             Task::Gateways => {
-                let answer = gateways::ask_about_others(&self.operator.gateways.get()).await;
+                let agreeing = self.state.read_value().records.listing(&topology::gateway_keys());
+                let answer = gateways::ask_about_others(&self.operator.gateways.get(), &agreeing).await;
                 still_current()?;
-                let blind = self.state.read_value().records.without_nodes();
-                publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer, &blind));
+                let reach = self.state.read_value().records.reach();
+                publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer, &reach));
             }
             Task::LostGateways => api.client().probe_unreachable_gateways(),
             Task::Absences => {

@@ -1,6 +1,7 @@
 //! What the gateways say: their records (`/status.json`), and what one of them has found out about the others
 //! (`/gateways.json`).
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use futures_util::future::join_all;
 use leptos::prelude::location;
 use monitor::Status;
 use serde_json::Value;
-use status_record::{History, Incident, Machines, Replica, Storage};
+use status_record::{History, Incident, Machines, Page, Replica, Storage};
 
 use super::browser_ms;
 use super::severity::Severity;
@@ -62,12 +63,19 @@ pub(crate) struct GatewayTrouble {
 }
 
 impl GatewayTrouble {
-    /// Returns which of `all` gateways to ask in place of the page's `own`, if that is lost.
-    fn reporter(&self, own: &String, all: Vec<String>) -> Option<String> {
+    /// Returns which of `all` gateways to ask about the others, one after the other. The page's `own` origin is the empty one. It
+    /// may be lost, or be a web server without such a report. The `agreeing` gateways have the page's list in their records.
+    fn reporters(&self, own: &String, all: Vec<String>, agreeing: &[String]) -> Vec<String> {
+        let others = || all.iter().filter(|origin| *origin != own && !self.lost.contains(origin));
+        let without_dissent = || others().filter(|origin| !self.with_other_nodes.contains(origin));
         if !self.lost.contains(own) {
-            return None;
+            let substitute = without_dissent().find(|origin| agreeing.contains(origin));
+            return [String::new()].into_iter().chain(substitute.cloned()).collect();
         }
-        all.into_iter().find(|origin| !self.lost.contains(origin) && !self.with_other_nodes.contains(origin))
+
+        // No other is left to say that a list has been corrected.
+        let corrected = others().filter(|origin| agreeing.contains(origin));
+        vec![without_dissent().chain(corrected).next().cloned().unwrap_or_default()]
     }
 }
 
@@ -81,6 +89,8 @@ struct Record {
     replica: Option<Replica>,
     /// The server has not said that it keeps none.
     exists: bool,
+    /// It has given one, if only for an earlier list of nodes.
+    has_existed: bool,
     /// It has last answered with something else than a record, which a proxy may do in its place.
     is_withheld: bool,
     /// It has not answered the last request, or too late to be asked together with the others.
@@ -88,8 +98,8 @@ struct Record {
 }
 
 impl Records {
-    /// Returns the servers that may keep a record of the site's nodes.
-    pub fn of_site() -> Self {
+    /// Returns the servers that may keep a record of the site's nodes, without anything loaded.
+    pub fn of_site(&self) -> Self {
         if topology::behind_gateway().is_empty() {
             return Self::default();
         }
@@ -98,12 +108,11 @@ impl Records {
         if origins.is_empty() {
             origins.extend(location().origin());
         }
-        Self(
-            origins
-                .into_iter()
-                .map(|origin| Record { origin, replica: None, exists: true, is_withheld: false, is_missing: false })
-                .collect(),
-        )
+        let record = |origin: String| {
+            let has_existed = self.0.iter().any(|known| known.origin == origin && known.has_existed);
+            Record { has_existed, ..Record::at(origin) }
+        };
+        Self(origins.into_iter().map(record).collect())
     }
 
     pub fn is_empty(&self) -> bool {
@@ -115,15 +124,24 @@ impl Records {
         self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
     }
 
-    /// Returns the origins of those which show that their gateway reaches no node.
-    pub fn without_nodes(&self) -> Vec<String> {
-        let blind = self.0.iter().filter(|record| record.replica.as_ref().is_some_and(Replica::reaches_no_node));
-        blind.map(|record| record.origin.clone()).collect()
+    /// Returns for each gateway whose record says so whether it reaches any node.
+    pub fn reach(&self) -> BTreeMap<String, bool> {
+        self.current().filter_map(|(origin, page)| Some((origin.clone(), page.reaches_node?))).collect()
+    }
+
+    /// Returns the origins of those that are about the nodes with these `keys`.
+    pub fn listing(&self, keys: &[String]) -> Vec<String> {
+        self.current().filter(|(_, page)| page.keys == keys).map(|(origin, _)| origin.clone()).collect()
+    }
+
+    /// Returns the latest page of each gateway that has answered the last request.
+    fn current(&self) -> impl Iterator<Item = (&String, &Page)> {
+        self.0.iter().filter_map(|record| Some((&record.origin, record.current()?)))
     }
 
     /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
     pub fn ask_all_again(&mut self) {
-        for record in Self::of_site().0 {
+        for record in self.of_site().0 {
             if self.0.iter().all(|known| known.origin != record.origin) {
                 self.0.push(record);
             }
@@ -192,6 +210,10 @@ impl Records {
 }
 
 impl Record {
+    const fn at(origin: String) -> Self {
+        Self { origin, replica: None, exists: true, has_existed: false, is_withheld: false, is_missing: false }
+    }
+
     async fn load_latest(&mut self, api: ApiService) {
         let asked_ms = browser_ms(api);
         let (asked, limit) = (api.now(), if self.is_missing { LATE_ANSWER_WITHIN } else { ANSWER_WITHIN });
@@ -203,6 +225,7 @@ impl Record {
     fn take(&mut self, answer: StatusAnswer, took: Duration, during: RangeInclusive<u64>) {
         self.is_withheld = matches!(answer, StatusAnswer::Unsupported);
         self.is_missing = matches!(answer, StatusAnswer::Silent) || (self.is_missing && took > ANSWER_WITHIN / 2);
+        self.has_existed |= matches!(answer, StatusAnswer::Page(..));
         match (answer, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
                 replica.get_or_insert_with(|| Replica::of_gateway(&self.origin)).take_latest(
@@ -212,7 +235,7 @@ impl Record {
                 );
             }
             (_, Some(replica)) => replica.lose(),
-            (StatusAnswer::Unsupported, None) => self.exists = false,
+            (StatusAnswer::Unsupported, None) => self.exists = self.has_existed,
             (StatusAnswer::Silent, None) => {}
         }
     }
@@ -227,29 +250,41 @@ impl Record {
         }
     }
 
+    fn current(&self) -> Option<&Page> {
+        self.replica.as_ref()?.current_page()
+    }
+
     fn storage(&self) -> Option<Storage> {
-        self.replica.as_ref().filter(|replica| !replica.is_lost()).map(|replica| replica.page().storage)
+        self.current().map(|page| page.storage)
     }
 }
 
-/// Asks a gateway about the others, and returns its answer, or `null`.
-pub(super) async fn ask_about_others(known: &GatewayTrouble) -> Value {
-    let origin = known.reporter(&location().origin().unwrap_or_default(), topology::gateways());
-    let answer = gateway_report(&origin.unwrap_or_default(), ANSWER_WITHIN).await;
-    answer.and_then(|body| serde_json::from_slice(&body).ok()).unwrap_or_default()
+/// Asks a gateway about the others, and returns its answer, or `null`. The `agreeing` ones have the page's list in their records.
+pub(super) async fn ask_about_others(known: &GatewayTrouble, agreeing: &[String]) -> Value {
+    for origin in known.reporters(&location().origin().unwrap_or_default(), topology::gateways(), agreeing) {
+        let body = gateway_report(&origin, ANSWER_WITHIN).await.unwrap_or_default();
+        let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
+        if answer["gateways"].is_array() {
+            return answer;
+        }
+    }
+    Value::Null
 }
 
-/// Returns what is known after such an `answer`. Silence, or the answer of another kind of server, says nothing new. A gateway
-/// that the reporting one has lost reaches no node if it is among those that are `blind_on_record`.
-pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, blind_on_record: &[String]) -> GatewayTrouble {
-    let Some(gateways) = answer["gateways"].as_array() else { return GatewayTrouble { is_asked: true, ..known } };
+/// Returns what is known after such an `answer`. Where it says nothing about a gateway, the `reach` in that one's record counts.
+/// Without either, what was known stays.
+pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTreeMap<String, bool>) -> GatewayTrouble {
+    let Some(gateways) = answer["gateways"].as_array() else {
+        let unknown = known.without_nodes.iter().filter(|origin| !reach.contains_key(*origin));
+        let blind = reach.iter().filter(|(_, reaches_node)| !**reaches_node).map(|(origin, _)| origin);
+        return GatewayTrouble { is_asked: true, without_nodes: unknown.chain(blind).cloned().collect(), ..known };
+    };
 
     let mut trouble =
         GatewayTrouble { is_asked: true, without_nodes: Vec::new(), with_other_nodes: Vec::new(), ..known };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
-        let is_blind_on_record = blind_on_record.iter().any(|blind| blind == origin);
-        if gateway["state"] == "no_node" || (gateway["state"] == "lost" && is_blind_on_record) {
+        if gateway["state"] == "no_node" || (gateway["state"] == "lost" && reach.get(origin) == Some(&false)) {
             trouble.without_nodes.push(origin.to_owned());
         }
 
@@ -306,7 +341,6 @@ impl Losses {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
-    use status_record::Page;
 
     use super::*;
     use crate::api_service::failover::FailureReason;
@@ -315,9 +349,9 @@ mod tests {
     #[test]
     fn the_trouble_of_a_gateway_ends_with_a_report_and_not_with_a_request_that_fails() {
         let report = |state: &str| json!({ "gateways": [{ "origin": "https://b", "state": state }] });
-        let known = trouble_after(GatewayTrouble::default(), &report("no_node"), &[]);
-        assert_eq!(trouble_after(known.clone(), &Value::Null, &[]).without_nodes, ["https://b"]);
-        assert_eq!(trouble_after(known, &report("up"), &[]).without_nodes, [""; 0]);
+        let known = trouble_after(GatewayTrouble::default(), &report("no_node"), &BTreeMap::new());
+        assert_eq!(trouble_after(known.clone(), &Value::Null, &BTreeMap::new()).without_nodes, ["https://b"]);
+        assert_eq!(trouble_after(known, &report("up"), &BTreeMap::new()).without_nodes, [""; 0]);
     }
 
     /// Regression test: "Everything is working" came and went with the link between two gateways, of which one reached no node.
@@ -328,17 +362,55 @@ mod tests {
             { "origin": "b", "state": "lost" },
             { "origin": "c", "state": "up" },
         ] });
-        let trouble = trouble_after(GatewayTrouble::default(), &answer, &["b".into(), "c".into()]);
+        let trouble =
+            trouble_after(GatewayTrouble::default(), &answer, &[("b".into(), false), ("c".into(), false)].into());
         assert_eq!(trouble.without_nodes, ["b"]);
+    }
+
+    /// Regression test: a gateway that was repaired "reached no node" for as long as a firewall forbade the report.
+    #[test]
+    fn without_a_report_the_records_say_which_gateways_reach_no_node() {
+        let known = GatewayTrouble { without_nodes: vec!["a".into(), "b".into()], ..GatewayTrouble::default() };
+        let reach = [("b".into(), true), ("c".into(), false)].into();
+        assert_eq!(trouble_after(known, &Value::Null, &reach).without_nodes, ["a", "c"]);
+    }
+
+    /// Returns whom a page at `own` asks on a site with the gateways `a` to `c`, of which `b` has listed other nodes.
+    fn reporters(own: &str, lost: &str, agreeing: &str) -> Vec<String> {
+        let each = |origins: &str| Vec::from_iter(origins.chars().map(String::from));
+        let trouble = GatewayTrouble { lost: each(lost), with_other_nodes: each("b"), ..GatewayTrouble::default() };
+        trouble.reporters(&own.into(), each("abc"), &each(agreeing))
     }
 
     #[test]
     fn another_gateway_with_the_same_nodes_reports_in_place_of_the_lost_one_of_the_page() {
-        let all = || ["a", "b", "c"].map(String::from).to_vec();
-        let trouble =
-            GatewayTrouble { lost: vec!["a".into()], with_other_nodes: vec!["b".into()], ..GatewayTrouble::default() };
+        assert_eq!([reporters("a", "a", ""), reporters("a", "a", "bc"), reporters("c", "a", "")], [["c"], ["c"], [""]]);
+    }
 
-        assert_eq!(["a", "c"].map(|own| trouble.reporter(&own.into(), all())), [Some("c".into()), None]);
+    /// Regression test: everything was said to work on a page from a static host, while a gateway reached no node.
+    #[test]
+    fn a_gateway_with_a_record_of_the_same_nodes_reports_if_the_origin_of_the_page_does_not() {
+        assert_eq!([reporters("site", "", "abc"), reporters("a", "", "abc")], [["", "a"], ["", "c"]]);
+    }
+
+    /// Regression test: a list was corrected as advised, and the page went on ignoring the record of that gateway.
+    #[test]
+    fn the_last_gateway_reports_once_its_record_has_the_list_of_the_page() {
+        assert_eq!([reporters("a", "ac", ""), reporters("a", "ac", "b")], [[""], ["b"]]);
+    }
+
+    /// Regression test: the page ceased to ask, and said that everything was working while all bookings failed.
+    #[test]
+    fn only_a_server_that_has_never_given_a_record_is_believed_to_keep_none() {
+        for has_answered in [false, true] {
+            let mut record = Record::at("a".into());
+            if has_answered {
+                record.take(StatusAnswer::Page(Box::default(), None), Duration::ZERO, 0..=0);
+            }
+            record.replica = None;
+            record.take(StatusAnswer::Unsupported, Duration::ZERO, 0..=0);
+            assert_eq!(record.exists, has_answered);
+        }
     }
 
     #[test]
@@ -350,20 +422,14 @@ mod tests {
         ] });
         let known =
             GatewayTrouble { lost: vec!["d".into()], with_other_nodes: vec!["a".into()], ..GatewayTrouble::default() };
-        let trouble = trouble_after(known, &answer, &[]);
+        let trouble = trouble_after(known, &answer, &BTreeMap::new());
         assert_eq!([trouble.with_other_nodes, trouble.lost], [vec!["b", "c"], vec!["d"]]);
-        assert!(trouble.is_asked && trouble_after(GatewayTrouble::default(), &Value::Null, &[]).is_asked);
+        assert!(trouble.is_asked && trouble_after(GatewayTrouble::default(), &Value::Null, &BTreeMap::new()).is_asked);
     }
 
     #[test]
     fn a_missing_record_is_loaded_apart_and_joins_the_others_once_it_has_arrived() {
-        let record = |origin: &str, is_missing| Record {
-            origin: origin.into(),
-            replica: None,
-            exists: true,
-            is_withheld: false,
-            is_missing,
-        };
+        let record = |origin: &str, is_missing| Record { is_missing, ..Record::at(origin.into()) };
         let origins = |part: Records| Vec::from_iter(part.0.into_iter().map(|record| record.origin));
         let mut records = Records(vec![record("a", false), record("b", true), record("c", false)]);
         let others = records.prompt();
@@ -378,8 +444,7 @@ mod tests {
     /// Regression test: the record of the good gateway took 4 s, and that of an isolated spare was believed.
     #[test]
     fn a_record_that_arrives_late_counts_and_is_loaded_apart_until_it_is_quick_again() {
-        let mut record =
-            Record { origin: "a".into(), replica: None, exists: true, is_withheld: false, is_missing: true };
+        let mut record = Record { is_missing: true, ..Record::at("a".into()) };
         let mut after = |seconds: u64| {
             let answer = StatusAnswer::Page(Box::default(), Some(seconds));
             record.take(answer, Duration::from_secs(seconds), 0..=seconds * 1_000);
@@ -394,13 +459,7 @@ mod tests {
             let mut replica = Replica::default();
             let page = Page { storage: Storage::Disk, last_booking_anywhere: Some(booked_ms), ..Page::default() };
             replica.take_latest(page, 9_000, 9_000..=9_000);
-            Record {
-                origin: origin.into(),
-                replica: Some(replica),
-                exists: true,
-                is_withheld: false,
-                is_missing: false,
-            }
+            Record { replica: Some(replica), ..Record::at(origin.into()) }
         };
         let mut records = Records(vec![record("a", 1_000), record("b", 2_000), record("c", 3_000)]);
         records.0[0].replica.iter_mut().for_each(Replica::lose);

@@ -120,9 +120,9 @@ impl Replica {
         self.is_lost
     }
 
-    /// Returns whether the gateway answers, and says that none of its nodes does.
-    pub fn reaches_no_node(&self) -> bool {
-        !self.is_lost && self.page.reaches_node == Some(false)
+    /// Returns the latest page, unless the gateway has ceased to answer since.
+    pub fn current_page(&self) -> Option<&Page> {
+        (!self.is_lost).then_some(&self.page)
     }
 
     pub const fn page(&self) -> &Page {

@@ -106,13 +106,12 @@ fn the_id_of_a_node_is_known_from_any_gateway_whatever_the_order_of_its_list() {
 }
 
 #[test]
-fn a_gateway_reaches_no_node_while_it_answers_and_says_so() {
-    let saying = |reaches_node| of_page(Page { reaches_node, ..Page::default() });
-    let mut lost = saying(Some(false));
-    lost.lose();
+fn the_page_of_a_gateway_is_current_only_while_that_answers() {
+    let mut replica = of_page(Page { reaches_node: Some(false), ..Page::default() });
+    assert_eq!(replica.current_page().and_then(|page| page.reaches_node), Some(false));
 
-    let all = [saying(Some(false)), saying(Some(true)), saying(None), lost];
-    assert_eq!(all.map(|one| one.reaches_no_node()), [true, false, false, false]);
+    replica.lose();
+    assert_eq!(replica.current_page(), None);
 }
 
 /// Regression test: the address of a dead gateway had moved to the other one, and every failed attempt was counted twice.
