@@ -7,7 +7,7 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use axum::body::Bytes;
-use axum::http::header::{AUTHORIZATION, CONTENT_ENCODING};
+use axum::http::header::{AUTHORIZATION, CONTENT_ENCODING, CONTENT_LENGTH};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
 use monitor::{Read, ReadAttempt, ReadOutcome, Step};
@@ -75,9 +75,12 @@ impl Reading {
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         self.waits_since = None;
-        self.awaits_json = status.is_success() && !headers.contains_key(CONTENT_ENCODING);
+        let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
+        self.awaits_json = needs_body && !headers.contains_key(CONTENT_ENCODING);
+        // Nobody waits for a body that is known to be empty.
+        let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
         self.outcome = match status.as_u16() {
-            200..300 if headers::is_web_page(headers::media_type(headers)) => Some(ReadOutcome::Failed),
+            200..300 if is_empty || headers::is_web_page(headers::media_type(headers)) => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
             200..300 | 304 => Some(ReadOutcome::Served),
             // A client can bring these about, by what it sends or by using up its connections.
@@ -92,19 +95,21 @@ impl Reading {
         self.waits_since = part.is_pending().then(|| self.waits_since.unwrap_or_else(Instant::now));
         match part {
             Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
+            Poll::Ready(None) if self.awaits_json => self.outcome = Some(ReadOutcome::Failed),
             Poll::Ready(Some(Ok(data))) if self.awaits_json => self.look_at_beginning(data),
             _ => {}
         }
     }
 
-    /// Pages read JSON under any media type, and can do nothing with a notice such as "Back soon".
+    /// Pages read JSON under any media type, and `null` as an empty list. They can do nothing with a notice such as "Back soon".
     fn look_at_beginning(&mut self, data: &[u8]) {
-        let Some(first) = data.iter().find(|byte| !byte.is_ascii_whitespace() && !BYTE_ORDER_MARK.contains(byte))
-        else {
-            return;
-        };
+        let is_blank = |byte: &u8| byte.is_ascii_whitespace() || BYTE_ORDER_MARK.contains(byte);
+        let Some(start) = data.iter().position(|byte| !is_blank(byte)) else { return };
         self.awaits_json = false;
-        if !matches!(first, b'[' | b'{') {
+
+        let begins_with =
+            |beginning: &str| beginning.bytes().zip(&data[start..]).all(|(expected, byte)| expected == *byte);
+        if !["[", "{", "null"].into_iter().any(begins_with) {
             self.outcome = Some(ReadOutcome::Failed);
         }
     }
@@ -262,7 +267,11 @@ mod tests {
         let cases = [
             (Router::new().fallback(Json([1])), ReadOutcome::Served),
             (Router::new().fallback(Html("Welcome")), ReadOutcome::Failed),
-            (Router::new().fallback("Back soon"), ReadOutcome::Failed),
+            (Router::new().fallback("no healthy upstream"), ReadOutcome::Failed),
+            (Router::new().fallback(""), ReadOutcome::Failed),
+            (Router::new().fallback("\n"), ReadOutcome::Failed),
+            (Router::new().fallback(StatusCode::NO_CONTENT), ReadOutcome::Served),
+            (Router::new().fallback("null\n"), ReadOutcome::Served),
             (Router::new().fallback(([("content-type", "application/json")], "<error/>")), ReadOutcome::Failed),
             (Router::new().fallback("\u{feff}\n [1]"), ReadOutcome::Served),
             (Router::new().fallback(([("content-encoding", "br")], "unreadable here")), ReadOutcome::Served),
