@@ -50,7 +50,7 @@ pub enum Outcome {
     Abandoned,
     /// It was turned away by a limiter or a firewall. A client can bring that about at one node, so it is held against none.
     Blocked,
-    /// It was answered with 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
+    /// It was answered with 421, 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
     Unavailable,
     /// It has had no answer for as long as pages wait.
     Unanswered,

@@ -17,7 +17,8 @@ use serde_json::Value;
 use crate::{clock, headers, locked};
 pub use reading::Reading;
 
-/// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node.
+/// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node, unless
+/// pages wait no longer either.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
 /// So many attempts, and so many reads, at a node are a sufficient sample for one review. Further attempts are only counted, which
 /// limits what the watching costs a gateway under load.
@@ -129,8 +130,8 @@ impl End {
         let is_page = headers::is_web_page(media_type);
         Self::With(match status.as_u16() {
             200..300 if !is_page => Outcome::Succeeded,
-            // Pages follow no redirect.
-            300..400 | 503 => Outcome::Unavailable,
+            // Pages follow no redirect. A follower says 421 or 503 if it does not forward a booking.
+            300..400 | 421 | 503 => Outcome::Unavailable,
             429 => Outcome::Blocked,
             400..500 if is_page => Outcome::Blocked,
             // Another 409 may say that an earlier attempt is still running.
@@ -153,7 +154,7 @@ impl Drop for Attempt {
         let outcome = match self.end {
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
-            End::Open if waited < GIVEN_UP_AFTER => return,
+            End::Open if waited < GIVEN_UP_AFTER.min(patience) => return,
             End::Open if waited < patience => Outcome::Abandoned,
             End::Open => Outcome::Unanswered,
         };
@@ -254,8 +255,8 @@ mod tests {
 
     #[test]
     fn a_taken_seat_is_refused_and_a_redirect_throttling_or_an_error_of_the_server_has_failed() {
-        let attempts = counted(Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 429, 500, 503]);
-        assert_eq!(attempts, Attempts { succeeded: 1, refused: 2, failed: 4 });
+        let attempts = counted(Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 421, 429, 500, 503]);
+        assert_eq!(attempts, Attempts { succeeded: 1, refused: 2, failed: 5 });
     }
 
     #[test]
@@ -302,6 +303,14 @@ mod tests {
         assert_eq!(counts, Attempts { failed: 2, ..Attempts::default() });
         assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Unanswered; 2]);
         assert_ne!(attempts[0].order, attempts[1].order);
+    }
+
+    /// Regression test: everything was said to work while all bookings hung, because pages waited for only 0.8 s.
+    #[test]
+    fn an_attempt_has_timed_out_when_pages_give_up_however_soon_that_is() {
+        let (tally, timeout) = (Arc::default(), Duration::from_millis(800));
+        Attempt::begin(&head(Method::POST, None), "/reservations/", b"", &tally, timeout).unwrap().began -= timeout;
+        assert_eq!(taken(&tally).attempts[0].outcome, Outcome::Unanswered);
     }
 
     /// Regression test: a script that gave up after 1.3 s made the page say that bookings were failing, which took 2 s.
