@@ -170,7 +170,7 @@ impl Observer {
             let before = std::mem::replace(&mut self.run, Run::new(nodes));
             if let Some(record) = &mut self.record {
                 self.run.resume(record, nodes, now);
-                record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
+                record.begin_run(nodes.iter().map(machine).collect(), now);
             }
             // Another gateway may resume failures that this one has seen end.
             if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
@@ -240,8 +240,8 @@ impl Observer {
 }
 
 /// Returns the key of a node, and by what the record knows its machine.
-fn machine((index, node): (usize, &Node)) -> (String, Machine) {
-    let name = Some(node.label.clone()).filter(|label| *label != index.to_string());
+fn machine(node: &Node) -> (String, Machine) {
+    let name = node.is_named().then(|| node.label.clone());
     (node.key.clone(), Machine { name, address: node.upstream.address.to_string(), id: None })
 }
 
@@ -470,8 +470,9 @@ mod tests {
 
     #[test]
     fn the_record_knows_a_machine_by_its_address_and_by_its_name_but_not_by_its_position() {
-        let nodes = nodes("Paris=http://a http://b");
-        let [named, unnamed] = [0, 1].map(|index| machine((index, &nodes[index])));
+        let nodes = nodes("Paris=http://a http://b 2=http://c");
+        let [named, unnamed, numbered] = [0, 1, 2].map(|index| machine(&nodes[index]));
+        assert_eq!(numbered.1.name.as_deref(), Some("2"));
 
         assert_eq!((&*named.0, named.1.name.as_deref(), &*named.1.address), ("Paris", Some("Paris"), "http://a"));
         assert_eq!((unnamed.0.starts_with('~'), unnamed.1.name, &*unnamed.1.address), (true, None, "http://b"));
