@@ -68,14 +68,14 @@ impl GatewayTrouble {
     fn reporters(&self, own: &String, all: Vec<String>, agreeing: &[String]) -> Vec<String> {
         let others = || all.iter().filter(|origin| *origin != own && !self.lost.contains(origin));
         let without_dissent = || others().filter(|origin| !self.with_other_nodes.contains(origin));
+        let best = without_dissent().find(|origin| agreeing.contains(origin));
         if !self.lost.contains(own) {
-            let substitute = without_dissent().find(|origin| agreeing.contains(origin));
-            return [String::new()].into_iter().chain(substitute.cloned()).collect();
+            return [String::new()].into_iter().chain(best.cloned()).collect();
         }
 
-        // No other is left to say that a list has been corrected.
-        let corrected = others().filter(|origin| agreeing.contains(origin));
-        vec![without_dissent().chain(corrected).next().cloned().unwrap_or_default()]
+        // The one that was said to differ may have been corrected, or been judged by one that differs itself.
+        let with_same_keys = others().find(|origin| agreeing.contains(origin));
+        vec![best.or(with_same_keys).or(without_dissent().next()).cloned().unwrap_or_default()]
     }
 }
 
@@ -129,9 +129,12 @@ impl Records {
         self.current().filter_map(|(origin, page)| Some((origin.clone(), page.reaches_node?))).collect()
     }
 
-    /// Returns the origins of those that are about the nodes with these `keys`.
+    /// Returns the origins of those that are about the nodes with these `keys`, which the `config.json` of a web server may lack.
     pub fn listing(&self, keys: &[String]) -> Vec<String> {
-        self.current().filter(|(_, page)| page.keys == keys).map(|(origin, _)| origin.clone()).collect()
+        self.current()
+            .filter(|(_, page)| keys.is_empty() || page.keys == keys)
+            .map(|(origin, _)| origin.clone())
+            .collect()
     }
 
     /// Returns the latest page of each gateway that has answered the last request.
@@ -397,6 +400,23 @@ mod tests {
     #[test]
     fn the_last_gateway_reports_once_its_record_has_the_list_of_the_page() {
         assert_eq!([reporters("a", "ac", ""), reporters("a", "ac", "b")], [[""], ["b"]]);
+    }
+
+    /// Regression test: the gateway with the wrong list reported, and the record of the right one was ignored.
+    #[test]
+    fn a_gateway_with_the_list_of_the_page_reports_before_one_with_another() {
+        assert_eq!(reporters("a", "a", "b"), ["b"]);
+    }
+
+    #[test]
+    fn a_record_has_the_list_of_the_page_if_their_keys_are_the_same_or_the_page_knows_none() {
+        let mut record = Record::at("a".into());
+        let page = Page { keys: vec!["Paris".into()], ..Page::default() };
+        record.take(StatusAnswer::Page(Box::new(page), None), Duration::ZERO, 0..=0);
+
+        let records = Records(vec![record, Record::at("silent".into())]);
+        let found = [vec!["Paris".into()], vec!["Lyon".into()], vec![]].map(|keys| records.listing(&keys));
+        assert_eq!(found, [vec!["a"], vec![], vec!["a"]]);
     }
 
     /// Regression test: the page ceased to ask, and said that everything was working while all bookings failed.
