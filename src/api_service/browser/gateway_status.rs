@@ -1,10 +1,10 @@
 //! The record of a gateway. It is public, so the request has no token.
 
 use std::pin::pin;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use futures_util::future::{Either, select};
-use gloo_net::http::{Headers, RequestBuilder};
+use gloo_net::http::RequestBuilder;
 use status_record::{CLOCK_HEADER, FORMAT, PATH, Page};
 use web_sys::{AbortController, RequestCache};
 
@@ -44,7 +44,7 @@ async fn fetch_status(url: &str, controller: Option<&AbortController>) -> Option
         return None;
     }
 
-    let clock_ms = clock_ms(&response.headers());
+    let clock_ms = clock_ms(|name| response.headers().get(name));
     let body = whole_body(&response).await?;
     match serde_json::from_slice::<Page>(&body) {
         Ok(page) if page.format == FORMAT => Some(StatusAnswer::Page(Box::new(page), clock_ms)),
@@ -53,10 +53,26 @@ async fn fetch_status(url: &str, controller: Option<&AbortController>) -> Option
 }
 
 /// Returns the gateway's time. A proxy that passes on only the standard headers leaves the second, whose middle is off the least.
-fn clock_ms(headers: &Headers) -> Option<u64> {
+fn clock_ms(header: impl Fn(&str) -> Option<String>) -> Option<u64> {
     let of_date = || {
-        let ms = js_sys::Date::parse(&headers.get("date")?);
-        ms.is_finite().then(|| ms as u64 + 500)
+        let since_1970 = httpdate::parse_http_date(&header("date")?).ok()?.duration_since(UNIX_EPOCH).ok()?;
+        Some(since_1970.as_secs() * 1_000 + 500)
     };
-    headers.get(CLOCK_HEADER).and_then(|ms| ms.parse().ok()).or_else(of_date)
+    header(CLOCK_HEADER).and_then(|ms| ms.parse().ok()).or_else(of_date)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Regression test: the last booking was "10 min ago", because the browser's clock was ahead.
+    #[test]
+    fn the_date_of_a_response_stands_in_for_the_clock_of_its_gateway() {
+        let with = |clock: Option<&str>, date: &str| {
+            clock_ms(|name| if name == CLOCK_HEADER { clock.map(str::to_owned) } else { Some(date.to_owned()) })
+        };
+
+        let date = "Thu, 01 Jan 1970 00:00:07 GMT";
+        assert_eq!([with(Some("123"), date), with(None, date), with(None, "soon")], [Some(123), Some(7_500), None]);
+    }
 }
