@@ -13,7 +13,7 @@
 //! | `identity` | which node it means |
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |
 //! | `peers` | whom the nodes follow, and whether they reach one that does not speak for itself |
-//! | `replication` | whether a node keeps up with the log |
+//! | `logs`, `replication` | how far the log has got, and whether a node keeps up with it |
 //! | `diagnosis` | which problems of nodes and links the evidence shows |
 //! | `stop` | whether bookings have stopped |
 //! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |
@@ -41,6 +41,7 @@ mod diagnosis;
 mod evidence;
 mod identity;
 mod leadership;
+mod logs;
 mod lookout;
 mod machine;
 mod network;

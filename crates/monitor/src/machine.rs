@@ -7,15 +7,15 @@ use crate::confirmation::Confirmation;
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
+use crate::logs::Logs;
 use crate::lookout::Lookout;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
     BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
-    PROGRESS_COUNTS_FOR, STABLE_AFTER,
+    STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
-use crate::replication::Replication;
 use crate::status::majority;
 use crate::stop::Stop;
 use crate::tracks::{NodeTracks, Tracks};
@@ -24,14 +24,11 @@ use crate::{Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observat
 #[derive(Debug)]
 pub struct Monitor {
     evidence: Vec<Evidence>,
-    replication: Vec<Replication>,
+    logs: Logs,
     tracks: Tracks,
     lookout: Lookout,
     confirmation: Confirmation,
     has_read: bool,
-    /// The highest commit index so far, and when it was last seen to grow.
-    committed: Option<u64>,
-    progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
     /// When a leader last said that it had a majority, while nothing stood against a booking.
@@ -46,13 +43,11 @@ impl Monitor {
     pub fn new(nodes: usize, now: Timestamp) -> Self {
         Self {
             evidence: vec![Evidence::default(); nodes],
-            replication: vec![Replication::default(); nodes],
+            logs: Logs::new(nodes),
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             lookout: Lookout::new(now),
             confirmation: Confirmation::default(),
             has_read: false,
-            committed: None,
-            progressed: None,
             lacked_majority: None,
             led_at: None,
             failed_since: None,
@@ -132,9 +127,8 @@ impl Monitor {
 
     fn interrupt(&mut self, now: Timestamp) {
         self.lookout.sighted = now;
-        self.committed = None;
         self.evidence.iter_mut().for_each(|evidence| evidence.interrupt(now));
-        self.replication.fill(Replication::default());
+        self.logs.interrupt();
         self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
     }
 
@@ -162,7 +156,7 @@ impl Monitor {
     fn evaluate(&mut self, now: Timestamp) {
         self.review_evidence(now);
 
-        let logs = self.review_logs(now);
+        let logs = self.logs.review(&self.evidence, &self.tracks, now);
         let diagnosis = Diagnosis::new(&self.evidence);
         let is_opening = self.lookout.is_opening();
 
@@ -192,7 +186,7 @@ impl Monitor {
         }
         if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {
             // What was written before a stop does not show that it is over.
-            self.progressed = None;
+            self.logs.forget_progress();
         }
         if matches!(stop, Finding::Certain(_)) {
             self.lacked_majority = Some(now);
@@ -223,49 +217,6 @@ impl Monitor {
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.
     fn awaits_booking(&self) -> bool {
         self.tracks.experience.lost_at.is_some_and(|at| self.lookout.now.since(at) < FAILURES_SHOW_WITHIN)
-    }
-
-    fn compare_logs_with_leader(&mut self) {
-        let witnesses = self.evidence.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
-        let leader = witnesses.filter(|facts| facts.leads && facts.quorum == Some(true)).max_by_key(|facts| facts.term);
-        for (replication, evidence) in self.replication.iter_mut().zip(&self.evidence) {
-            if let Some(facts) = evidence.facts() {
-                replication.compare(facts, leader);
-            }
-        }
-    }
-
-    fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {
-        self.compare_logs_with_leader();
-        let committed = highest_commit(&self.evidence, &self.replication);
-        if self.committed.is_some() && committed > self.committed {
-            self.progressed = Some(now);
-        }
-        // If all nodes or their leader say less, the cluster was restored from a backup.
-        let may_go_back = self.evidence.iter().all(Evidence::is_witness)
-            || self.replication.iter().any(Replication::has_discarded_entries);
-        self.committed = if may_go_back { committed } else { self.committed.max(committed) };
-
-        let tracks = &self.tracks;
-        let review = |(node, replication): (usize, &mut Replication)| {
-            let evidence = &self.evidence[node];
-            let Some(facts) = evidence.facts() else { return Finding::Unknown };
-            replication.measure_lag(facts, committed, now);
-
-            let is_cut_off = tracks.nodes[node].cut_off.problem().is_some();
-            if evidence.is_witness() && evidence.claim(node).quorum != Some(false) && !is_cut_off {
-                // A node has not caught up because those that are ahead of it have fallen silent.
-                let goal = if tracks.nodes[node].lagging.is_found() { self.committed } else { committed };
-                return replication.review(facts, goal.unwrap_or(0), now);
-            }
-
-            // A node that loses its leader for a moment, again and again, must not gain new time with each.
-            if is_cut_off || tracks.stopped.problem().is_some() || !evidence.is_witness() {
-                replication.excuse();
-            }
-            Finding::Unknown
-        };
-        self.replication.iter_mut().enumerate().map(review).collect()
     }
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
@@ -351,7 +302,7 @@ impl Monitor {
             return Bookings::Yes;
         }
 
-        let log_grows = self.progressed.is_some_and(|at| self.lookout.now.since(at) <= PROGRESS_COUNTS_FOR);
+        let log_grows = self.logs.is_growing(self.lookout.now);
         // A node may acknowledge entries that it does not apply.
         let keeps_up = |node: usize| log_grows || self.tracks.nodes[node].lagging.problem().is_none();
         let keeping_up =
@@ -441,7 +392,7 @@ impl Monitor {
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
         let has_yet_to_catch_up =
-            has_had_problem && evidence.facts().is_some_and(|facts| self.replication[node].is_unproven(facts));
+            has_had_problem && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
         let has_open_question = speaks_by_checks
             || evidence.has_failed_check_alone()
             || has_yet_to_catch_up
@@ -453,7 +404,7 @@ impl Monitor {
             excused,
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
-            lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
+            lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
             unreported_since: evidence.unreported_since(self.lookout.now),
             elsewhere: evidence.dispute().verdict,
@@ -477,13 +428,6 @@ impl Monitor {
                 && !is_out,
         }
     }
-}
-
-/// A node without a majority is ahead of one with a majority only if that was restored from a backup.
-fn highest_commit(nodes: &[Evidence], logs: &[Replication]) -> Option<u64> {
-    let telling = nodes.iter().zip(logs).filter(|(node, log)| node.is_witness() && !log.has_discarded_entries());
-    let facts = telling.filter_map(|(node, _)| node.facts());
-    facts.filter_map(|facts| Some((facts.quorum != Some(false), facts.committed?))).max().map(|(_, index)| index)
 }
 
 fn undecided<'a>(tracks: impl IntoIterator<Item = (Key, &'a Track)>) -> Vec<Key> {

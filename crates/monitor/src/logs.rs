@@ -1,0 +1,92 @@
+//! How far the log of the cluster has got, which is what each node's is measured against.
+
+use failover::Timestamp;
+
+use crate::evidence::Evidence;
+use crate::policy::PROGRESS_COUNTS_FOR;
+use crate::problem::Finding;
+use crate::replication::Replication;
+use crate::tracks::Tracks;
+
+#[derive(Debug)]
+pub struct Logs {
+    replication: Vec<Replication>,
+    /// The highest commit index so far, and when it was last seen to grow.
+    committed: Option<u64>,
+    progressed: Option<Timestamp>,
+}
+
+impl Logs {
+    pub fn new(nodes: usize) -> Self {
+        Self { replication: vec![Replication::default(); nodes], committed: None, progressed: None }
+    }
+
+    pub fn of_node(&self, node: usize) -> &Replication {
+        &self.replication[node]
+    }
+
+    /// Returns whether a new entry has lately shown that a majority works.
+    pub fn is_growing(&self, now: Timestamp) -> bool {
+        self.progressed.is_some_and(|at| now.since(at) <= PROGRESS_COUNTS_FOR)
+    }
+
+    pub fn forget_progress(&mut self) {
+        self.progressed = None;
+    }
+
+    /// Discards the indexes from before a gap.
+    pub fn interrupt(&mut self) {
+        self.committed = None;
+        self.replication.fill(Replication::default());
+    }
+
+    /// Returns for each node whether it lags.
+    pub fn review(&mut self, nodes: &[Evidence], tracks: &Tracks, now: Timestamp) -> Vec<Finding> {
+        self.compare_with_leader(nodes);
+        let committed = highest_commit(nodes, &self.replication);
+        if self.committed.is_some() && committed > self.committed {
+            self.progressed = Some(now);
+        }
+        // If all nodes or their leader say less, the cluster was restored from a backup.
+        let may_go_back =
+            nodes.iter().all(Evidence::is_witness) || self.replication.iter().any(Replication::has_discarded_entries);
+        self.committed = if may_go_back { committed } else { self.committed.max(committed) };
+
+        let review = |(node, replication): (usize, &mut Replication)| {
+            let evidence = &nodes[node];
+            let Some(facts) = evidence.facts() else { return Finding::Unknown };
+            replication.measure_lag(facts, committed, now);
+
+            let is_cut_off = tracks.nodes[node].cut_off.problem().is_some();
+            if evidence.is_witness() && evidence.claim(node).quorum != Some(false) && !is_cut_off {
+                // A node has not caught up because those that are ahead of it have fallen silent.
+                let goal = if tracks.nodes[node].lagging.is_found() { self.committed } else { committed };
+                return replication.review(facts, goal.unwrap_or(0), now);
+            }
+
+            // A node that loses its leader for a moment, again and again, must not gain new time with each.
+            if is_cut_off || tracks.stopped.problem().is_some() || !evidence.is_witness() {
+                replication.excuse();
+            }
+            Finding::Unknown
+        };
+        self.replication.iter_mut().enumerate().map(review).collect()
+    }
+
+    fn compare_with_leader(&mut self, nodes: &[Evidence]) {
+        let witnesses = nodes.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
+        let leader = witnesses.filter(|facts| facts.leads && facts.quorum == Some(true)).max_by_key(|facts| facts.term);
+        for (replication, evidence) in self.replication.iter_mut().zip(nodes) {
+            if let Some(facts) = evidence.facts() {
+                replication.compare(facts, leader);
+            }
+        }
+    }
+}
+
+/// A node without a majority is ahead of one with a majority only if that was restored from a backup.
+fn highest_commit(nodes: &[Evidence], logs: &[Replication]) -> Option<u64> {
+    let telling = nodes.iter().zip(logs).filter(|(node, log)| node.is_witness() && !log.has_discarded_entries());
+    let facts = telling.filter_map(|(node, _)| node.facts());
+    facts.filter_map(|facts| Some((facts.quorum != Some(false), facts.committed?))).max().map(|(_, index)| index)
+}
