@@ -9,6 +9,7 @@ use std::sync::Arc;
 use failover::NodeUrl;
 use futures_util::future::{Either, select};
 
+use super::list::OWN_ORIGIN;
 use super::routes::Destination;
 use super::transport::{Forwarding, GatewayError};
 use super::{Gateways, PROBE_TIMEOUT};
@@ -26,9 +27,9 @@ pub(crate) trait Membership {
 /// What the health checks of one node have shown.
 #[derive(Debug, Default)]
 pub(super) struct Ways {
-    /// The gateway through which it has last answered, unless it has named another cluster there.
+    /// The gateway through which it has last answered without naming another cluster.
     checked: Option<usize>,
-    /// For each gateway: the cluster that the last check to pass there has named.
+    /// For each gateway: the cluster that it has last named there.
     clusters: BTreeMap<usize, Arc<str>>,
 }
 
@@ -105,20 +106,22 @@ impl Gateways {
     }
 
     fn note_cluster(&self, gateway: usize, node: &NodeUrl, response: &Response) {
-        let named = self.membership().and_then(|membership| membership.cluster_in(response));
-        let mut ways = self.0.ways.borrow_mut();
-        let clusters = &mut ways.entry(node.clone()).or_default().clusters;
-        match named {
-            Some(cluster) => clusters.insert(gateway, cluster),
-            None => clusters.remove(&gateway),
-        };
+        if let Some(cluster) = self.membership().and_then(|membership| membership.cluster_in(response)) {
+            self.0.ways.borrow_mut().entry(node.clone()).or_default().clusters.insert(gateway, cluster);
+        }
     }
 
     /// Returns whether a node has last named another cluster than the page's through a gateway.
-    fn leads_elsewhere(&self, gateway: usize, node: &NodeUrl) -> bool {
+    pub(super) fn leads_elsewhere(&self, gateway: usize, node: &NodeUrl) -> bool {
+        let ways = self.0.ways.borrow();
         let joined = self.membership().and_then(|membership| membership.cluster());
-        let named = self.0.ways.borrow().get(node).and_then(|ways| ways.clusters.get(&gateway).cloned());
-        named.zip(joined).is_some_and(|(named, joined)| named != joined)
+        let Some((ways, joined)) = ways.get(node).zip(joined) else { return false };
+
+        match ways.clusters.get(&gateway) {
+            Some(named) => *named != joined,
+            // The page's own origin may be another name of any gateway.
+            None => gateway == OWN_ORIGIN && ways.clusters.values().any(|named| *named != joined),
+        }
     }
 
     fn membership(&self) -> Option<Rc<dyn Membership>> {

@@ -19,7 +19,7 @@ const PROBE_INTERVAL_WHEN_DOWN: Duration = Duration::from_secs(1);
 const PROBE_INTERVAL_WHEN_IDLE: Duration = Duration::from_secs(30);
 
 /// The id of the page's own origin, which is the last resort.
-const OWN_ORIGIN: usize = 0;
+pub(super) const OWN_ORIGIN: usize = 0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum GatewayState {

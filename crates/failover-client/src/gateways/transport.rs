@@ -173,7 +173,7 @@ impl Gateways {
 
         let may_resend = request.resend != Resend::Never;
         let is_write = request.resend != Resend::Read;
-        let mut untried = self.read(|list| list.order_for(destination.node.as_ref(), destination.position));
+        let mut untried = self.gateways_for(&destination);
         let mut may_confirm_unreachable = may_resend;
         let mut may_have_reached_node = false;
         let mut blind_gateway = None;
@@ -230,6 +230,16 @@ impl Gateways {
         }
 
         (last_forwarding.into_result(is_write && may_have_reached_node), last_gateway)
+    }
+
+    /// Returns the gateways in the order in which a request tries them. Those that have led to another cluster come last.
+    fn gateways_for(&self, destination: &Destination) -> Vec<usize> {
+        let all = self.read(|list| list.order_for(destination.node.as_ref(), destination.position));
+        let Some(node) = &destination.node else { return all };
+
+        let (misleading, sound): (Vec<_>, Vec<_>) =
+            all.into_iter().partition(|gateway| self.leads_elsewhere(*gateway, node));
+        [sound, misleading].concat()
     }
 
     /// Returns what may have kept the node's answer from arriving through a gateway; `None` if the result stands.

@@ -109,8 +109,9 @@ fn with_checks(reaction: Reaction) -> Script {
 
 #[test]
 fn a_check_that_says_nothing_lets_a_call_through_unless_its_gateway_has_led_to_another_cluster() {
-    for (reaction, has_misled) in
-        [json(429, ""), json(500, ""), REFUSED].into_iter().flat_map(|one| [(one.clone(), true), (one, false)])
+    for (reaction, has_misled) in [json(200, "{}"), json(429, ""), json(500, ""), REFUSED]
+        .into_iter()
+        .flat_map(|one| [(one.clone(), true), (one, false)])
     {
         let mut stage = stage();
         if has_misled {
@@ -118,13 +119,31 @@ fn a_check_that_says_nothing_lets_a_call_through_unless_its_gateway_has_led_to_a
             stage.script_url(GATEWAYS[0], always(json(502, r#"{"error":"node_unreachable"}"#)));
             stage.run(stage.api.perform_health_check());
         }
-        stage.script_url(GATEWAYS[1], with_checks(reaction.clone()));
+        // That gateway is the origin of the page too.
+        [GATEWAYS[1], "/node/"].iter().for_each(|name| stage.script_url(name, with_checks(reaction.clone())));
         [0, 2].iter().for_each(|gateway| stage.script_url(GATEWAYS[*gateway], always(REFUSED)));
 
         let (.., copies) = write(&mut stage, Repeat::WithKey);
-        let is_sent = copies.iter().any(|copy| copy.url() == format!("{}/node/0/x", GATEWAYS[1]));
+        let is_sent = copies.iter().any(|copy| copy.url().trim_start_matches(GATEWAYS[1]) == "/node/0/x");
         assert_eq!(is_sent, !has_misled, "{reaction:?}");
     }
+}
+
+#[test]
+fn a_call_does_not_wait_for_a_gateway_that_has_led_to_another_cluster_while_another_one_is_left() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], always(json(502, r#"{"error":"node_unreachable"}"#)));
+    stage.script_url(GATEWAYS[1], staging());
+    stage.script_url(GATEWAYS[2], always(json(502, r#"{"error":"node_unreachable"}"#)));
+    stage.run(stage.api.perform_health_check());
+    stage.script_url(GATEWAYS[0], Rc::new(working));
+    stage.advance(60_000);
+
+    stage.script_url(GATEWAYS[0], always(REFUSED));
+    stage.script_url(GATEWAYS[1], with_checks(Reaction::Hang));
+    stage.script_url(GATEWAYS[2], Rc::new(working));
+    let (result, took_ms, _) = write(&mut stage, Repeat::Never);
+    assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
 }
 
 #[test]
