@@ -48,8 +48,9 @@ impl Logs {
             self.progressed = Some(now);
         }
         // If all nodes or their leader say less, the cluster was restored from a backup.
-        let may_go_back =
-            nodes.iter().all(Evidence::is_witness) || self.replication.iter().any(Replication::has_discarded_entries);
+        let is_any_left_out =
+            nodes.iter().zip(&self.replication).any(|(node, log)| node.is_witness() && log.has_discarded_entries());
+        let may_go_back = nodes.iter().all(Evidence::is_witness) || is_any_left_out;
         self.committed = if may_go_back { committed } else { self.committed.max(committed) };
 
         let review = |(node, replication): (usize, &mut Replication)| {

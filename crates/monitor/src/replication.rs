@@ -58,7 +58,9 @@ impl Replication {
         }
         let NodeFacts { applied: Some(applied), reported_at: Some(at), .. } = *facts else { return Finding::Absent };
 
-        if let Some(surplus) = self.surplus.filter(|surplus| surplus.missed > 0 && surplus.lasted >= APPLIES_WITHIN) {
+        // It may have been restored too since its last check.
+        let has_stood_still = |surplus: &Surplus| surplus.lasted.min(at.since(surplus.since)) >= APPLIES_WITHIN;
+        if let Some(surplus) = self.surplus.filter(|surplus| surplus.missed > 0 && has_stood_still(surplus)) {
             self.is_lagging = Some(true);
             return Finding::Present(Fault::Lagging { entries: surplus.missed });
         }
@@ -114,4 +116,24 @@ impl Replication {
 fn has_caught_up(entries: u64, written: u64, time: Duration) -> bool {
     let is_recent = u128::from(entries) * time.as_millis() <= u128::from(written) * CAUGHT_UP_WITHIN.as_millis();
     is_recent && written > 0 && entries <= TRAILING_ENTRIES
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn checked(second: u64, index: u64) -> NodeFacts {
+        let reported_at = Some(Timestamp::from_millis(second * 1_000));
+        NodeFacts { reported_at, committed: Some(index), applied: Some(index), ..NodeFacts::default() }
+    }
+
+    #[test]
+    fn a_node_that_is_ahead_of_a_restored_leader_lags_only_if_a_later_check_finds_it_there_still() {
+        for (last_check, expected) in [(1, Finding::Absent), (9, Finding::Present(Fault::Lagging { entries: 8 }))] {
+            let mut replication = Replication::default();
+            replication.compare(&checked(1, 900), Some(&checked(2, 500)));
+            replication.compare(&checked(last_check, 900), Some(&checked(9, 508)));
+            assert_eq!(replication.review(&checked(last_check, 900), 508, Timestamp::from_millis(9_000)), expected);
+        }
+    }
 }
