@@ -128,6 +128,7 @@ mod tests {
             let node = Router::new().fallback(async move || {
                 signals.0.notify_one();
                 signals.1.notified().await;
+                "[]"
             });
             let gateway = gateway(&configuration(&serve(node).await, ""));
 
