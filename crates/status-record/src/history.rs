@@ -27,6 +27,8 @@ pub struct History {
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
     pub is_shared: bool,
+    /// When a gateway last answered, if none does now.
+    pub unheard_since: Option<u64>,
     /// When any gateway was watching.
     pub watched: Spans,
     /// When each node was watched, which may have been listed later than the others.
@@ -70,6 +72,7 @@ impl History {
         // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
 
+        let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
         let missed = witnesses.iter().filter(|witness| !witness.is_lost).map(Witness::missed_only_here);
         Self {
@@ -80,6 +83,7 @@ impl History {
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
+            unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),
             watched,
             watched_nodes,
             complete_from,

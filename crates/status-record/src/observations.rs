@@ -41,13 +41,14 @@ impl History {
             }
         }
 
-        // The cause that has come last is the one that travellers meet with now.
+        // The cause that has come last is the one that travellers meet with now. Only a gateway would see the next booking succeed.
+        let is_recent = self.unheard_since.is_none_or(|at| now_ms.saturating_sub(at) < FINDS_ALL_WITHIN_MS);
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
-        experience.failures = self.open_failures().max_by_key(|one| one.began).map(|one| Failures {
-            since: ago(longest_ms),
-            attempts: one.failed_attempts,
-            at: fails_at(one),
-        });
+        experience.failures = self
+            .open_failures()
+            .max_by_key(|one| one.began)
+            .filter(|_| is_recent)
+            .map(|one| Failures { since: ago(longest_ms), attempts: one.failed_attempts, at: fails_at(one) });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));

@@ -424,3 +424,17 @@ fn a_stop_names_only_the_nodes_that_every_gateway_has_missed() {
     let missing = |origin, nodes| record(origin, &[Entry { nodes, ..entry((Stopped, 100, 150), 0, []) }], None);
     assert_eq!(history(&[&missing("a", vec![0, 1]), &missing("b", vec![1, 2])]).incidents[0].subject, ["b"]);
 }
+
+/// Regression test: "none has succeeded for 1 min" went on counting while people booked at a gateway without a record.
+#[test]
+fn a_record_that_can_no_longer_be_loaded_shows_only_for_some_seconds_that_bookings_fail() {
+    let mut lost = record("a", &[entry((FailingBookings, 900, NOW), 2, [])], None);
+    lost.lose();
+
+    for (later, are_failing) in [(11, true), (13, false)] {
+        let observations =
+            history(&[&lost]).observations(&words("a b c"), None, (NOW + later) * 1_000, Timestamp::ZERO);
+        let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
+        assert_eq!(experience.failures.is_some(), are_failing);
+    }
+}
