@@ -70,8 +70,7 @@ impl Gateways {
             return None;
         }
 
-        // It ends with its call, which says nothing about whether the node is silent.
-        let check = Request { is_health_check: false, ..membership.health_check(node.as_str()) };
+        let check = membership.health_check(node.as_str());
         let destination = self.destination_of(&check)?;
         Some((check, destination))
     }

@@ -286,7 +286,13 @@ impl Gateways {
         transport: &dyn Transport,
     ) -> Forwarding {
         let may_resend = request.resend != Resend::Never;
-        let sending = pin!(self.send_within_cluster(gateway, request, destination, transport));
+        let sending = pin!(async {
+            let checked_node = destination.node.as_ref().filter(|_| request.is_health_check);
+            let waiting = Waiting { gateways: self, gateway, sent_at: self.now(), checked_node };
+            let forwarding = self.send_within_cluster(gateway, request, destination, transport).await;
+            waiting.end();
+            forwarding
+        });
         let better_gateway =
             pin!(self.wait_until(|list| may_resend && !list.is_up(gateway) && list.first_up(untried).is_some()));
 
@@ -345,16 +351,7 @@ impl Gateways {
         self.probe_if_silent(gateway);
 
         let url = format!("{}{}", self.read(|list| list.origin(gateway)), destination.url);
-        let waiting = Waiting {
-            gateways: self,
-            gateway,
-            sent_at: self.now(),
-            checked_node: destination.node.as_ref().filter(|_| request.is_health_check),
-        };
-        let result = transport.send(Request { url, ..request.clone() }).await;
-        waiting.end();
-
-        let mut incoming = result?;
+        let mut incoming = transport.send(Request { url, ..request.clone() }).await?;
         if incoming.head.status >= FIRST_PROXY_STATUS {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }
