@@ -262,7 +262,7 @@ fn absorb(shared: &mut Incident, own: Incident) {
 
 /// Takes the nodes that are back out of a stop that lasts, because an operator reads it as what is missing now.
 fn forget_returned_nodes(all: &mut [Incident]) {
-    let is_absence = |one: &&Incident| matches!(one.kind, Kind::Down | Kind::Unreachable | Kind::Maintenance);
+    let is_absence = |one: &&Incident| Kind::ABSENCES.contains(&one.kind);
     for place in 0..all.len() {
         let stop = &all[place];
         if stop.kind != Kind::Stopped || !stop.is_open() {

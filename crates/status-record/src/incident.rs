@@ -60,6 +60,9 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// Those in which a gateway may not hear from a node.
+    pub(crate) const ABSENCES: [Self; 3] = [Self::Down, Self::Unreachable, Self::Maintenance];
+
     pub const fn of(fault: Fault) -> Self {
         match fault {
             Fault::Offline { .. } => Self::Network,

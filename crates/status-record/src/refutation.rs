@@ -207,7 +207,7 @@ impl Witness {
     /// only means that it knows less.
     fn sees_no_more_than(&self, missed: &[String]) -> Spans {
         let reached = |node: &String| {
-            let absences = [Kind::Down, Kind::Unreachable, Kind::Maintenance].map(|kind| (kind, vec![node.clone()]));
+            let absences = Kind::ABSENCES.map(|kind| (kind, vec![node.clone()]));
             absences.iter().flat_map(|topic| self.times_of(topic)).collect::<Spans>().gaps(0..OPEN)
         };
         self.leaderless.without(&missed.iter().flat_map(reached).collect())
