@@ -161,16 +161,7 @@ impl Monitor {
         let is_opening = self.lookout.is_opening();
 
         for (node, log) in logs.into_iter().enumerate() {
-            let if_planned = self.evidence[node].is_planned().then(|| self.tracks.nodes[node].clone());
             self.tracks.update_node(node, &diagnosis, log, is_opening, now);
-            let tracks = &mut self.tracks.nodes[node];
-            tracks.absent.backdate(self.evidence[node].fell_silent(now));
-            if let Some(before) = if_planned {
-                tracks.excuse_absence(&before, now);
-            }
-            if self.evidence[node].maintenance() == Some(Maintenance::OutOfService) {
-                tracks.postpone(now);
-            }
         }
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);

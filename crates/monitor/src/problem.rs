@@ -367,6 +367,12 @@ impl Track {
         }
     }
 
+    /// Takes the problem for absent, because it is planned. If it outlasts that, it begins then.
+    pub fn excuse(&mut self, now: Timestamp) {
+        self.relapses.review(now);
+        self.end();
+    }
+
     /// Forgets the problem, but not how often it has returned.
     fn end(&mut self) {
         *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };

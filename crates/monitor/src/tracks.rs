@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use failover::{Timestamp, sort};
+use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
@@ -90,7 +90,12 @@ impl Tracks {
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
         let tracks = &mut self.nodes[node];
-        tracks.absent.update(Key::Absent(node), absence, now);
+        if evidence.is_planned() {
+            tracks.absent.excuse(now);
+        } else {
+            tracks.absent.update(Key::Absent(node), absence, now);
+            tracks.absent.backdate(evidence.fell_silent(now));
+        }
         if let Some(since) = diagnosis.runs_apart_since(node) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
             tracks.cut_off.backdate(Some(since));
@@ -109,12 +114,21 @@ impl Tracks {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
         }
 
+        // A maintenance may have repaired it. One that was unstable has to show that.
+        if evidence.is_planned() && tracks.unstable.recorded().is_none() {
+            tracks.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
+        }
+
         let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
         let occurrences = relapses.occurrences().max(if recurs_at_gateways_since.is_some() { RECURS_FROM } else { 0 });
         let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });
         tracks.unstable.update(Key::Unstable(node), instability, now);
         tracks.unstable.backdate(relapses.recurs_since());
         tracks.unstable.backdate(recurs_at_gateways_since);
+
+        if evidence.maintenance() == Some(Maintenance::OutOfService) {
+            tracks.postpone(now);
+        }
     }
 
     /// Returns which requests a node fails, the observer's own or those of travellers.
@@ -306,20 +320,8 @@ impl NodeTracks {
         }
     }
 
-    /// Forgets the absence of a node in maintenance. If that outlasts the maintenance, the problem begins then. The relapses from
-    /// `before` this review go on counting only if they have made the node unstable, because it may return unrepaired.
-    pub fn excuse_absence(&mut self, before: &Self, now: Timestamp) {
-        self.absent = Track::SEEN_ABSENT;
-        self.absent.relapses = before.absent.relapses;
-        self.absent.relapses.review(now);
-
-        if before.unstable.recorded().is_none() {
-            self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
-        }
-    }
-
     /// Lets the problems that outlast a maintenance begin at its end.
-    pub fn postpone(&mut self, now: Timestamp) {
+    fn postpone(&mut self, now: Timestamp) {
         let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _ } = self;
         for track in [cut_off, failing_calls, lagging, unstable, slow] {
             track.finish_clearing();
