@@ -13,7 +13,8 @@
 //! | module | contents |
 //! |---|---|
 //! | [`driver`] | the loop |
-//! | [`reports`], [`gateways`], [`maintenance`] | its requests: for the nodes' reports, the gateways' records, and the progress of maintenance |
+//! | [`checks`] | what it takes from the failover |
+//! | [`reports`], [`records`], [`gateways`], [`maintenance`] | its requests: for the nodes' reports, the gateways' records, what they say about each other, and the progress of maintenance |
 //! | [`logbook`], [`storage`] | this browser's incidents, and how tabs store and share them |
 //! | [`interval`] | "every 10 s" and "off" |
 //! | [`alerts`], [`alert_rules`] | notifications |
@@ -22,6 +23,7 @@
 
 pub mod alert_rules;
 pub mod alerts;
+mod checks;
 pub mod clock;
 mod driver;
 pub mod examples;
@@ -31,6 +33,7 @@ pub mod interval;
 mod logbook;
 mod maintenance;
 pub mod matrix;
+pub mod records;
 pub mod reports;
 pub mod severity;
 pub mod storage;
@@ -49,9 +52,10 @@ use crate::api_service::failover::Maintenance;
 use crate::api_service::{ApiService, Timestamp};
 use crate::store::cluster::ClusterStore;
 use driver::Driver;
-use gateways::{GatewayTrouble, Sources};
+use gateways::GatewayTrouble;
 use interval::IntervalChoice;
 use matrix::{NodeReport, OpinionMatrix};
+use records::Sources;
 
 /// A handle to all that is known. It is `Copy` and available through `expect_context`. Reading tracks.
 #[derive(Clone, Copy)]

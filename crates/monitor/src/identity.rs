@@ -51,7 +51,9 @@ impl<'a> Names<'a> {
             if let Some(address) = &node.address {
                 names.by_address.entry(address.clone()).or_insert((position, node.id.is_some()));
             }
-            if let Some(id) = node.id {
+            // The last report at an address may be that of a node which answers elsewhere.
+            let is_told_elsewhere = |id: &&str| listed.iter().any(|other| !other.is_nameless && other.id == Some(id));
+            if let Some(id) = node.id.filter(|id| !node.is_nameless || !is_told_elsewhere(id)) {
                 names.by_id.entry(id).or_insert(position);
             }
         }

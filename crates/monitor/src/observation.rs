@@ -283,6 +283,17 @@ impl NodeFacts {
         Self { maintenance: is_in_maintenance.then_some(Maintenance::OutOfService), is_foreign, ..self }
     }
 
+    /// Adds the earlier position of the list that leads to the same machine.
+    pub const fn repeating(self, same_as: Option<usize>) -> Self {
+        Self { same_as, ..self }
+    }
+
+    /// Drops what was last answered at its address, because that was not this node. See [`crate::machines`].
+    pub fn without_identity(mut self) -> Self {
+        self.read(&HealthReport::default());
+        Self { is_foreign: false, same_as: None, ..self }
+    }
+
     /// Adds whether another gateway reaches the node.
     pub const fn reached_elsewhere(self, is_reached_elsewhere: bool) -> Self {
         Self { is_reached_elsewhere, ..self }
@@ -320,6 +331,11 @@ impl NodeFacts {
     /// Returns whether the node is not used although it passes its health checks. It is alive, and votes in Raft.
     pub const fn is_avoided_for_calls(&self) -> bool {
         self.is_avoided_for_calls
+    }
+
+    /// Returns whether it is down, and no node has answered its last check.
+    pub(crate) fn is_silent(&self) -> bool {
+        self.is_up() == Some(false) && !self.has_passed() && !self.has_erred()
     }
 
     /// Returns whether the node itself has answered the last check with an error.

@@ -1,0 +1,293 @@
+//! Loads the records of the gateways (`/status.json`), and merges them.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use leptos::prelude::location;
+use status_record::{History, Machines, Page, Replica, Storage};
+
+use super::browser_ms;
+use crate::api_service::ApiService;
+use crate::api_service::browser::{StatusAnswer, gateway_status};
+use crate::config::topology;
+
+/// The answers are displayed together, so a gateway that freezes delays the others once by this time.
+pub(super) const ANSWER_WITHIN: Duration = Duration::from_secs(4);
+/// One that has missed that time is asked apart from the others, and so can be given longer.
+const LATE_ANSWER_WITHIN: Duration = Duration::from_secs(12);
+const EARLIER_PAGE_WITHIN: Duration = Duration::from_secs(15);
+
+/// Where the history comes from.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Sources {
+    /// The first answers have arrived, or there is nobody to ask.
+    pub are_asked: bool,
+    /// Each gateway's origin, and where it keeps its record; `None` if it does not answer.
+    pub gateways: Vec<(String, Option<Storage>)>,
+    /// When a booking last succeeded, by the browser's clock.
+    pub last_booking_ms: Option<u64>,
+}
+
+impl Sources {
+    /// Returns whether there are records, and none can be read. Nobody would then hear of bookings that fail.
+    pub fn are_unreadable(&self) -> bool {
+        !self.gateways.is_empty() && self.gateways.iter().all(|(_, storage)| storage.is_none())
+    }
+}
+
+/// What has been loaded of the records.
+#[derive(Clone, Default)]
+pub(super) struct Records(Vec<Record>);
+
+#[derive(Clone)]
+struct Record {
+    origin: String,
+    replica: Option<Replica>,
+    /// The server has not said that it keeps none.
+    exists: bool,
+    /// It has given one, if only for an earlier list of nodes.
+    has_existed: bool,
+    /// It has last answered with something else than a record, which a proxy may do in its place.
+    is_withheld: bool,
+    /// It has not answered the last request, or too late to be asked together with the others.
+    is_missing: bool,
+}
+
+impl Records {
+    /// Returns the servers that may keep a record of the site's nodes, without anything loaded.
+    pub fn of_site(&self) -> Self {
+        if topology::behind_gateway().is_empty() {
+            return Self::default();
+        }
+
+        let mut origins = topology::gateways();
+        if origins.is_empty() {
+            origins.extend(location().origin());
+        }
+        let record = |origin: String| {
+            let has_existed = self.0.iter().any(|known| known.origin == origin && known.has_existed);
+            Record { has_existed, ..Record::at(origin) }
+        };
+        Self(origins.into_iter().map(record).collect())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the origins of those that are withheld.
+    pub fn withheld(&self) -> Vec<String> {
+        self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
+    }
+
+    /// Returns for each gateway whose record says so whether it reaches any node.
+    pub fn reach(&self) -> BTreeMap<String, bool> {
+        self.current().filter_map(|(origin, page)| Some((origin.clone(), page.reaches_node?))).collect()
+    }
+
+    /// Returns the origins of those that are about the nodes with these `keys`, which the `config.json` of a web server may lack.
+    pub fn listing(&self, keys: &[String]) -> Vec<String> {
+        self.current()
+            .filter(|(_, page)| keys.is_empty() || page.keys == keys)
+            .map(|(origin, _)| origin.clone())
+            .collect()
+    }
+
+    /// Returns the latest page of each gateway that has answered the last request.
+    fn current(&self) -> impl Iterator<Item = (&String, &Page)> {
+        self.0.iter().filter_map(|record| Some((&record.origin, record.replica.as_ref()?.current_page()?)))
+    }
+
+    /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
+    pub fn ask_all_again(&mut self) {
+        for record in self.of_site().0 {
+            if self.0.iter().all(|known| known.origin != record.origin) {
+                self.0.push(record);
+            }
+        }
+    }
+
+    pub fn is_any_missing(&self) -> bool {
+        self.0.iter().any(|record| record.is_missing)
+    }
+
+    /// Returns a copy of the records that arrive in time, to be loaded and then [taken](Self::take) back.
+    pub fn prompt(&self) -> Self {
+        Self(self.0.iter().filter(|record| !record.is_missing).cloned().collect())
+    }
+
+    /// Returns such a copy of each other one. A gateway that is dead must not hold back one that is late.
+    pub fn missing(&self) -> Vec<Self> {
+        self.0.iter().filter(|record| record.is_missing).map(|record| Self(vec![record.clone()])).collect()
+    }
+
+    /// Takes a part that has been loaded.
+    pub fn take(&mut self, part: Self) {
+        for loaded in part.0 {
+            if let Some(known) = self.0.iter_mut().find(|known| known.origin == loaded.origin) {
+                *known = loaded;
+            }
+        }
+        self.0.retain(|record| record.exists);
+    }
+
+    pub async fn load_latest(&mut self, api: ApiService) {
+        join_all(self.0.iter_mut().map(|record| record.load_latest(api))).await;
+    }
+
+    /// Loads the earlier pages. Returns whether there were any.
+    pub async fn load_earlier(&mut self) -> bool {
+        let mut has_more = false;
+        for record in &mut self.0 {
+            while record.load_earlier_page().await {
+                has_more = true;
+            }
+        }
+        has_more
+    }
+
+    /// Merges the records. The `dissenting` gateways list other nodes.
+    pub fn merge(&self, dissenting: &[String]) -> (History, Sources) {
+        let (others, agreeing): (Vec<_>, Vec<_>) =
+            self.0.iter().partition(|record| dissenting.contains(&record.origin));
+        let of_others: Vec<Replica> =
+            others.iter().flat_map(|record| &record.replica).map(Replica::only_failing_bookings).collect();
+        let replicas = Replica::distinct(agreeing.iter().flat_map(|record| &record.replica).chain(&of_others));
+        let machines = Machines {
+            ids: &topology::behind_gateway(),
+            keys: &topology::gateway_keys(),
+            find_former: &topology::former_id,
+        };
+
+        let sources = Sources {
+            are_asked: true,
+            gateways: self.0.iter().map(|record| (record.origin.clone(), record.storage())).collect(),
+            last_booking_ms: replicas.iter().filter_map(|replica| replica.last_booking_anywhere()).max(),
+        };
+        (History::of(&replicas, &machines), sources)
+    }
+}
+
+impl Record {
+    const fn at(origin: String) -> Self {
+        Self { origin, replica: None, exists: true, has_existed: false, is_withheld: false, is_missing: false }
+    }
+
+    async fn load_latest(&mut self, api: ApiService) {
+        let asked_ms = browser_ms(api);
+        let (asked, limit) = (api.now(), if self.is_missing { LATE_ANSWER_WITHIN } else { ANSWER_WITHIN });
+        let answer = gateway_status(&self.origin, None, limit).await;
+        self.take(answer, api.now().since(asked), asked_ms..=browser_ms(api));
+    }
+
+    /// Takes the answer to a request that `took` some time, `during` which the browser's clock showed these times.
+    fn take(&mut self, answer: StatusAnswer, took: Duration, during: RangeInclusive<u64>) {
+        self.is_withheld = matches!(answer, StatusAnswer::Unsupported);
+        self.is_missing = matches!(answer, StatusAnswer::Silent) || (self.is_missing && took > ANSWER_WITHIN / 2);
+        self.has_existed |= matches!(answer, StatusAnswer::Page(..));
+        match (answer, &mut self.replica) {
+            (StatusAnswer::Page(page, clock_ms), replica) => {
+                replica.get_or_insert_with(|| Replica::of_gateway(&self.origin)).take_latest(
+                    *page,
+                    clock_ms.unwrap_or(*during.start()),
+                    during,
+                );
+            }
+            (_, Some(replica)) => replica.lose(),
+            (StatusAnswer::Unsupported, None) => self.exists = self.has_existed,
+            (StatusAnswer::Silent, None) => {}
+        }
+    }
+
+    /// Returns whether there was one.
+    async fn load_earlier_page(&mut self) -> bool {
+        let answering = self.replica.as_mut().filter(|replica| !replica.is_lost());
+        let Some(replica) = answering.filter(|replica| replica.page().has_earlier) else { return false };
+        match gateway_status(&self.origin, Some(replica.page().first), EARLIER_PAGE_WITHIN).await {
+            StatusAnswer::Page(page, _) => replica.take_earlier(*page),
+            StatusAnswer::Unsupported | StatusAnswer::Silent => false,
+        }
+    }
+
+    fn storage(&self) -> Option<Storage> {
+        Some(self.replica.as_ref()?.current_page()?.storage)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_has_the_list_of_the_page_if_their_keys_are_the_same_or_the_page_knows_none() {
+        let mut record = Record::at("a".into());
+        let page = Page { keys: vec!["Paris".into()], ..Page::default() };
+        record.take(StatusAnswer::Page(Box::new(page), None), Duration::ZERO, 0..=0);
+
+        let records = Records(vec![record, Record::at("silent".into())]);
+        let found = [vec!["Paris".into()], vec!["Lyon".into()], vec![]].map(|keys| records.listing(&keys));
+        assert_eq!(found, [vec!["a"], vec![], vec!["a"]]);
+    }
+
+    /// Regression test: the page ceased to ask, and said that everything was working while all bookings failed.
+    #[test]
+    fn only_a_server_that_has_never_given_a_record_is_believed_to_keep_none() {
+        for has_answered in [false, true] {
+            let mut record = Record::at("a".into());
+            if has_answered {
+                record.take(StatusAnswer::Page(Box::default(), None), Duration::ZERO, 0..=0);
+            }
+            record.replica = None;
+            record.take(StatusAnswer::Unsupported, Duration::ZERO, 0..=0);
+            assert_eq!(record.exists, has_answered);
+        }
+    }
+
+    #[test]
+    fn a_missing_record_is_loaded_apart_and_joins_the_others_once_it_has_arrived() {
+        let record = |origin: &str, is_missing| Record { is_missing, ..Record::at(origin.into()) };
+        let origins = |part: Records| Vec::from_iter(part.0.into_iter().map(|record| record.origin));
+        let mut records = Records(vec![record("a", false), record("b", true), record("c", false)]);
+        let others = records.prompt();
+        assert_eq!(origins(others.clone()), ["a", "c"]);
+        assert_eq!(Vec::from_iter(records.missing().into_iter().map(origins)), [["b"]]);
+
+        records.take(Records(vec![record("b", false)]));
+        records.take(others);
+        assert_eq!(origins(records.prompt()), ["a", "b", "c"]);
+    }
+
+    /// Regression test: the record of the good gateway took 4 s, and that of an isolated spare was believed.
+    #[test]
+    fn a_record_that_arrives_late_counts_and_is_loaded_apart_until_it_is_quick_again() {
+        let mut record = Record { is_missing: true, ..Record::at("a".into()) };
+        let mut after = |seconds: u64| {
+            let answer = StatusAnswer::Page(Box::default(), Some(seconds));
+            record.take(answer, Duration::from_secs(seconds), 0..=seconds * 1_000);
+            (record.storage().is_some(), record.is_missing)
+        };
+        assert_eq!([after(6), after(3), after(1)], [(true, true), (true, true), (true, false)]);
+    }
+
+    #[test]
+    fn the_records_of_gateways_with_other_nodes_do_not_count_and_a_silent_one_has_no_storage() {
+        let record = |origin: &str, booked_ms| {
+            let mut replica = Replica::default();
+            let page = Page { storage: Storage::Disk, last_booking_anywhere: Some(booked_ms), ..Page::default() };
+            replica.take_latest(page, 9_000, 9_000..=9_000);
+            Record { replica: Some(replica), ..Record::at(origin.into()) }
+        };
+        let mut records = Records(vec![record("a", 1_000), record("b", 2_000), record("c", 3_000)]);
+        records.0[0].replica.iter_mut().for_each(Replica::lose);
+
+        let (_, sources) = records.merge(&["c".into()]);
+        assert_eq!(sources.last_booking_ms, Some(2_000));
+        assert_eq!(sources.gateways[..2], [("a".into(), None), ("b".into(), Some(Storage::Disk))]);
+        assert!(!sources.are_unreadable() && !Sources::default().are_unreadable());
+
+        records.0.truncate(1);
+        assert!(records.merge(&[]).1.are_unreadable());
+    }
+}
