@@ -179,6 +179,10 @@ impl Record {
         let asked_ms = browser_ms(api);
         let (asked, limit) = (api.now(), if self.is_missing { LATE_ANSWER_WITHIN } else { ANSWER_WITHIN });
         let answer = gateway_status(&self.origin, None, limit).await;
+        // The summary has to name a lost gateway as soon as the list does.
+        if matches!(answer, StatusAnswer::Silent) {
+            api.client().probe_gateway(&self.origin);
+        }
         self.take(answer, api.now().since(asked), asked_ms..=browser_ms(api));
     }
 

@@ -149,6 +149,12 @@ impl Client {
         self.0.driver.gateways().probe_those_down();
     }
 
+    /// Asks a gateway whether it is there. One that carries no requests is otherwise asked only every 30 s.
+    #[doc(hidden)]
+    pub fn probe_gateway(&self, origin: &str) {
+        self.0.driver.gateways().probe_origin(origin);
+    }
+
     /// Returns when a gateway last responded as itself, and not a proxy in its place.
     #[doc(hidden)]
     pub fn gateway_sighted_at(&self) -> Option<failover::Timestamp> {

@@ -154,6 +154,15 @@ mod tests {
     }
 
     #[test]
+    fn the_old_report_of_a_silent_address_does_not_take_the_id_of_a_node_that_answers_elsewhere() {
+        let moved = Listed { id: Some("a"), ..Listed::default() };
+        let dead = Mention { id: Some("b"), address: None, is_missed: true, is_followed: false };
+
+        let names = Names::new(&[Listed { is_nameless: true, ..moved.clone() }, moved], &[dead]);
+        assert_eq!([names.id(0), names.id(1)], [Some("b"), Some("a")]);
+    }
+
+    #[test]
     fn a_node_that_answers_without_an_id_is_the_only_stranger_and_not_a_dead_one_beside_another() {
         let listed = [Listed { is_anonymous: true, ..Listed::default() }];
         let mention = |id, is_missed| Mention { id: Some(id), address: None, is_missed, is_followed: false };

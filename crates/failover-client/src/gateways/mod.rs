@@ -129,6 +129,13 @@ impl Gateways {
         self.start_routine_probes(self.read(|list| list.down().collect()));
     }
 
+    /// Probes the gateway at an origin, if that is listed.
+    pub fn probe_origin(&self, origin: &str) {
+        self.start_routine_probes(
+            self.read(|list| list.all().into_iter().filter(|gateway| *list.origin(*gateway) == *origin).collect()),
+        );
+    }
+
     /// Resolves when the gateway is down while another one is up.
     pub async fn wait_until_down(&self, gateway: usize) {
         self.wait_until(|list| list.state(gateway) == GatewayState::Down && list.is_any_up()).await;

@@ -351,6 +351,17 @@ fn the_way_around_a_partition_stays_with_its_node_when_the_list_is_reordered() {
 }
 
 #[test]
+fn a_gateway_that_carries_no_request_is_found_lost_as_soon_as_that_is_asked_for() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[2], always(REFUSED));
+    for (asked, lost) in [(GATEWAYS[1], &[][..]), (GATEWAYS[2], &GATEWAYS[2..])] {
+        stage.api.probe_gateway(asked);
+        stage.advance(100);
+        assert_eq!(stage.api.unreachable_gateways(), lost);
+    }
+}
+
+#[test]
 fn a_lost_gateway_is_found_again_as_soon_as_that_is_asked_for() {
     let mut stage = stage();
     stage.script_url(GATEWAYS[0], always(REFUSED));
