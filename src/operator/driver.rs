@@ -4,7 +4,7 @@
 use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Demand, Focus, Monitor, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
+use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
 use status_record::{History, Incident, Kind};
 
 use super::alerts::Alerts;
@@ -13,7 +13,7 @@ use super::logbook::{self, Recording};
 use super::matrix::OpinionMatrix;
 use super::records::{Records, Sources};
 use super::storage::Storage;
-use super::{Operator, Round, browser_ms, checks, reports};
+use super::{Operator, Round, browser_ms, reports};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::maintenance::Absences;
 use crate::config::topology;
@@ -112,7 +112,7 @@ impl Driver {
                 if list != self.state.read_value().list {
                     self.begin_list(list);
                 }
-                self.tell(checks::observations(operator).chain(own).collect());
+                self.tell(facts(operator).chain(own).collect());
                 self.begin_tasks(demand);
             });
         });
@@ -462,4 +462,12 @@ fn publish<T: PartialEq + Send + Sync + 'static>(signal: RwSignal<T>, value: T) 
 fn untracked<F: Future>(task: F) -> impl Future<Output = F::Output> {
     let mut task = Box::pin(task);
     std::future::poll_fn(move |context| untrack(|| task.as_mut().poll(context)))
+}
+
+fn facts(operator: Operator) -> impl Iterator<Item = Observation> {
+    let cluster = operator.cluster;
+    cluster.nodes().get().into_iter().enumerate().map(move |(index, node)| {
+        let facts = node.with_untracked(|node| NodeFacts::new(node, cluster.maintenance_of(index)));
+        Observation::Node(index, facts.throttled_at(operator.api.client().check_throttled_at(index)))
+    })
 }

@@ -215,11 +215,13 @@ pub struct ObservedNode {
 impl ObservedNode {
     /// Returns by what its peers may know it.
     pub(super) fn listed<'a>(&'a self, report: Option<&'a NodeReport>) -> Listed<'a> {
-        let id = report.and_then(|report| report.view.as_ref()?.node_id.as_deref()).or(self.id.as_deref());
+        let reported = report.and_then(|report| report.view.as_ref()?.node_id.as_deref());
+        // The last report of a node that is down may be that of another, which has answered in its place.
+        let id = if self.state.is_down() { self.id.as_deref().or(reported) } else { reported.or(self.id.as_deref()) };
         Listed {
             id: id.filter(|_| !self.foreign && self.same_as.is_none()),
             address: self.same_as.is_none().then(|| topology::address_of(&self.url)),
-            is_nameless: self.id.is_none() && self.state.is_down(),
+            is_nameless: (self.id.is_none() || self.foreign) && self.state.is_down(),
             is_anonymous: self.id.is_none() && self.state.answers(),
         }
     }

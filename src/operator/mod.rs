@@ -13,7 +13,6 @@
 //! | module | contents |
 //! |---|---|
 //! | [`driver`] | the loop |
-//! | [`checks`] | what it takes from the failover |
 //! | [`reports`], [`records`], [`gateways`], [`maintenance`] | its requests: for the nodes' reports, the gateways' records, what they say about each other, and the progress of maintenance |
 //! | [`logbook`], [`storage`] | this browser's incidents, and how tabs store and share them |
 //! | [`interval`] | "every 10 s" and "off" |
@@ -23,7 +22,6 @@
 
 pub mod alert_rules;
 pub mod alerts;
-mod checks;
 pub mod clock;
 mod driver;
 pub mod examples;

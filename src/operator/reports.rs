@@ -5,8 +5,8 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use monitor::{Listed, MOST_ASKED, Observation, Reply, View};
 
+use super::Operator;
 use super::matrix::{self, NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
-use super::{Operator, checks};
 use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer};
 use crate::api_service::{ApiError, Timestamp};
 
@@ -122,15 +122,6 @@ fn all_observed(operator: Operator) -> Vec<ObservedNode> {
 fn observed(operator: Operator, nodes: &[usize]) -> Vec<ObservedNode> {
     let handles = nodes.iter().filter_map(|index| operator.cluster.node(*index));
     let mut observed: Vec<_> = handles.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect();
-
-    let machines = checks::machines(operator);
-    for node in &mut observed {
-        let machine = machines.get(node.index).copied().flatten();
-        node.same_as = machine.filter(|first| *first != node.index);
-        if machine.is_none() {
-            (node.id, node.foreign) = (None, false);
-        }
-    }
 
     let lacks_id = |node: &ObservedNode| node.id.is_none() && !node.state.answers();
     if !observed.iter().any(lacks_id) {

@@ -182,6 +182,30 @@ impl Failover {
         }
     }
 
+    /// Forgets the id of each other address of the node at `index`, which has just answered, if that address has failed. While the
+    /// list lacks a member, it may be that member's, whose proxy had fallen back to this node.
+    pub(crate) fn forget_failed_duplicates(&mut self, index: usize, now: Timestamp) {
+        if self.summary.duplicates == 0 || !self.lacks_member() {
+            return;
+        }
+
+        let has_failed = |node: &Node| node.state().is_down() && !node.is_half_open();
+        let physical_id = self.nodes[index].physical_id();
+        let failed: Vec<usize> = (0..self.nodes.len())
+            .filter(|other| *other != index && self.nodes[*other].physical_id() == physical_id)
+            .filter(|other| has_failed(&self.nodes[*other]))
+            .collect();
+
+        for other in failed {
+            self.change_node(other, now, |node, _| {
+                node.reported.forget_id();
+                node.identity.last_name = None;
+            });
+            self.update_duplicates(other, now);
+            self.apply_maintenance_list(now);
+        }
+    }
+
     /// Re-evaluates identities after the list was edited. If no previous node remains, the cluster is determined
     /// anew.
     pub(crate) fn update_identities_after_edit(&mut self, are_all_new: bool) {

@@ -179,6 +179,11 @@ impl Failover {
         self.finish_event(now);
     }
 
+    /// Returns whether the cluster is known to have a member that the client may not list.
+    pub(crate) fn lacks_member(&self) -> bool {
+        !self.maintenance_list.unlisted.is_empty()
+    }
+
     /// Sets the nodes that the configuration takes out of service, by their URLs.
     pub fn maintenance_configured(&mut self, urls: &[&str], now: Timestamp) {
         for index in 0..self.nodes.len() {
@@ -191,7 +196,7 @@ impl Failover {
 
     /// Finds the nodes of the listed ids. Nodes that have been stopped since before the page was opened have never reported
     /// their ids. They count as listed if just as many ids match no node.
-    fn apply_maintenance_list(&mut self, now: Timestamp) {
+    pub(crate) fn apply_maintenance_list(&mut self, now: Timestamp) {
         let listed_ids = self.maintenance_list.ids.iter().filter(|id| !self.maintenance_list.unlisted.contains(id));
         let unmatched_ids = listed_ids.filter(|id| self.nodes.iter().all(|node| node.reported.node_id() != Some(id)));
         let nodes_without_id = self.count_nodes(|node| node.reported.node_id().is_none());

@@ -118,6 +118,15 @@ impl Reported {
         }
     }
 
+    /// Drops who has last answered at the address, which may not have been its own node.
+    pub fn forget_id(&mut self) {
+        self.deny_leadership();
+        if let Some(health) = &mut self.health {
+            health.node_id = None;
+            self.routing_changes = self.routing_changes.wrapping_add(1);
+        }
+    }
+
     /// Records that the node is behind the read index. It is avoided until the given time.
     pub fn mark_stale(&mut self, until: Timestamp) {
         self.stale_until = Some(until);

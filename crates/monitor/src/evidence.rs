@@ -36,6 +36,8 @@ pub struct Evidence {
     silent_since: Option<Timestamp>,
     /// Its peers miss it, while something else answers at its address.
     is_impersonated: bool,
+    /// It is down, and its address has last led to another cluster. A report from there may still be that cluster's.
+    was_foreign: bool,
     dispute: Dispute,
     report: Option<(Timestamp, PeerReport)>,
     copies: Copies,
@@ -76,13 +78,18 @@ impl Evidence {
                 });
             }
         }
-        self.facts = Some(facts);
+
+        self.was_foreign = facts.is_left_by_foreign_node();
+        if self.was_foreign {
+            (self.report, self.served) = (None, None);
+        }
+        self.facts = Some(if self.was_foreign { facts.without_identity() } else { facts });
     }
 
     /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without
     /// CORS headers, that error looks like silence, except that it comes at once.
     pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) {
-        let reply = self.without_copy(reply);
+        let reply = if self.was_foreign { Reply::Silent } else { self.without_copy(reply) };
         let offers_reports = any_has_served && self.facts.is_some_and(|facts| facts.quorum.is_some());
         let is_failure = match reply {
             Reply::Failed => any_has_served,
@@ -153,11 +160,13 @@ impl Evidence {
 
     /// Discards what was learned before a gap, except how often it has failed, and that something else answers in its place.
     pub fn interrupt(&mut self, now: Timestamp) {
-        let Self { facts, has_ever_served, is_impersonated, dropouts, errors, are_errors_shared, .. } = *self;
+        let Self { facts, has_ever_served, is_impersonated, was_foreign, dropouts, errors, are_errors_shared, .. } =
+            *self;
         *self = Self {
             facts,
             has_ever_served,
             is_impersonated,
+            was_foreign,
             dropouts,
             errors,
             are_errors_shared,

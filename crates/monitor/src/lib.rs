@@ -9,7 +9,6 @@
 //! |---|---|
 //! | `schedule`, `pace` | what a page asks, and when |
 //! | `lookout` | since when the observer itself can see |
-//! | `addresses` | which machine an address leads to |
 //! | `report` | what a node's report says |
 //! | `identity` | which node it means |
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |
@@ -35,7 +34,6 @@
 //!
 //! Nodes are identified by their positions in the list. Another list needs another monitor.
 
-mod addresses;
 mod advice;
 mod bookings;
 mod confirmation;
@@ -65,7 +63,6 @@ mod suspect;
 mod tracks;
 mod unlisted;
 
-pub use addresses::machines;
 pub use advice::{Advice, Remedy};
 pub use bookings::{Account, Attempt, Attempts, Experience, Ledger, Outcome, ReadAccount, Standing, Verdict, remember};
 pub use evidence::Elsewhere;

@@ -283,17 +283,6 @@ impl NodeFacts {
         Self { maintenance: is_in_maintenance.then_some(Maintenance::OutOfService), is_foreign, ..self }
     }
 
-    /// Adds the earlier position of the list that leads to the same machine.
-    pub const fn repeating(self, same_as: Option<usize>) -> Self {
-        Self { same_as, ..self }
-    }
-
-    /// Drops what was last answered at its address, because that was not this node. See [`crate::machines`].
-    pub fn without_identity(mut self) -> Self {
-        self.read(&HealthReport::default());
-        Self { is_foreign: false, same_as: None, ..self }
-    }
-
     /// Adds whether another gateway reaches the node.
     pub const fn reached_elsewhere(self, is_reached_elsewhere: bool) -> Self {
         Self { is_reached_elsewhere, ..self }
@@ -333,9 +322,15 @@ impl NodeFacts {
         self.is_avoided_for_calls
     }
 
-    /// Returns whether it is down, and no node has answered its last check.
-    pub(crate) fn is_silent(&self) -> bool {
-        self.is_up() == Some(false) && !self.has_passed() && !self.has_erred()
+    /// Returns whether a node of another cluster has ceased to answer here. The address may be that of a dead member.
+    pub(crate) fn is_left_by_foreign_node(&self) -> bool {
+        self.is_foreign && self.is_up() == Some(false)
+    }
+
+    /// Drops what was last answered at its address.
+    pub(crate) fn without_identity(mut self) -> Self {
+        self.read(&HealthReport::default());
+        Self { is_foreign: false, same_as: None, ..self }
     }
 
     /// Returns whether the node itself has answered the last check with an error.

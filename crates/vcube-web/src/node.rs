@@ -1,6 +1,7 @@
 //! What the gateway finds out about a node by its own checks. A visitor's call can fail for reasons of its own, and at night
 //! there is none. Calls are passed on whatever the checks show.
 
+pub mod identity;
 mod report;
 pub mod view;
 

@@ -6,12 +6,12 @@ use std::ops::Range;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Ledger, Listed, Monitor, Observation, Outcome, Status};
+use monitor::{Account, Ledger, Monitor, Observation, Outcome, Status};
 use status_record::Kind;
 
 use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
-use crate::node::{Health, Node, Report, reaches_any};
+use crate::node::{Health, Node, identity, reaches_any};
 use crate::record::{Machine, Record, Review};
 use crate::siblings::{self, Clocks, Latest, Sibling};
 use crate::{clock, locked, maintenance};
@@ -73,13 +73,12 @@ impl Run {
     }
 
     fn observe(&mut self, nodes: &[Node], siblings: &[Sibling], record: Option<&Record>) -> Vec<Observation> {
-        let (healths, is_foreign) = identify(nodes);
-        let entry = |node: usize| {
-            let id = healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]);
-            let (has_no_id, answers) = (healths[node].last_report.id.is_none(), healths[node].facts.has_passed());
-            Listed { id, address: None, is_nameless: has_no_id && !answers, is_anonymous: has_no_id && answers }
-        };
-        let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
+        identity::forget_moved_ids(nodes);
+        let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
+        let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
+        let is_foreign = monitor::of_other_cluster(&clusters);
+        let listed: Vec<_> =
+            healths.iter().zip(&is_foreign).map(|(health, is_foreign)| health.listed(*is_foreign)).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
         self.reaches_node = reaches_any(&healths);
         self.unchecked_since = healths.iter().filter_map(|health| health.unchecked_since).min();
@@ -237,25 +236,6 @@ impl Observer {
     }
 }
 
-/// Returns what the checks have shown, without what other machines have answered at addresses that are silent now, and for each
-/// node whether it is of another cluster.
-fn identify(nodes: &[Node]) -> (Vec<Health>, Vec<bool>) {
-    let mut healths: Vec<Health> = nodes.iter().map(Node::health).collect();
-    let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
-    let mut is_foreign = monitor::of_other_cluster(&clusters);
-
-    let address = |(health, is_foreign): (&Health, &bool)| {
-        (health.facts.among_others(false, *is_foreign), health.last_report.id.clone().filter(|_| !is_foreign))
-    };
-    let machines = monitor::machines(&Vec::from_iter(healths.iter().zip(&is_foreign).map(address)));
-    for node in (0..nodes.len()).filter(|node| machines[*node].is_none()) {
-        healths[node].facts = healths[node].facts.without_identity();
-        healths[node].last_report = Report::default();
-        is_foreign[node] = false;
-    }
-    (healths, is_foreign)
-}
-
 /// Returns the key of a node, and by what the record knows its machine.
 fn machine(node: &Node) -> (String, Machine) {
     let name = node.is_named().then(|| node.label.clone());
@@ -397,30 +377,6 @@ mod tests {
         observer.review(&nodes, &[]);
         let faults: Vec<Fault> = observer.status().problems.iter().map(|problem| problem.fault).collect();
         assert_eq!(faults, [Fault::UnlistedDown { count: 1 }, Fault::OtherCluster]);
-    }
-
-    /// Regression test: a dead node was named three times, also as one of another cluster and as a member outside the list.
-    #[test]
-    fn a_dead_member_is_only_down_once_nothing_else_answers_at_its_address() {
-        for (id, cluster) in [(2, "theirs"), (1, "ours")] {
-            let nodes = nodes("http://a http://b http://c");
-            let report = |id: usize, cluster: &str| Some(json!({ "nodeId": id, "clusterId": cluster }));
-            nodes[2].hear(&[report(id, cluster), None, None]);
-            let later = clock::now() + Duration::from_millis(1);
-            while clock::now() < later {
-                std::thread::yield_now();
-            }
-            (0..2).for_each(|id| nodes[id].hear(&[report(id, "ours")]));
-
-            let peers = json!([{ "nodeId": 1, "state": "correct" }, { "nodeId": 2, "state": "faulty" }]);
-            let view = Response::new(json!({ "nodeId": 0, "peers": peers }));
-            *locked(&nodes[0].view) = Some(View::new(Some(view), clock::now()));
-
-            let mut observer = Observer::new(None);
-            observer.review(&nodes, &[]);
-            assert_eq!(Vec::from_iter(observer.status().problems.iter().map(|problem| problem.key)), [Key::Absent(2)]);
-            assert_eq!(observer.ids()[2], None);
-        }
     }
 
     /// Regression test: the maintenance had moved on while the gateway was off, and its log advised to start the wrong node.

@@ -317,6 +317,7 @@ fn actions(
     let is_out = Memo::new(move |_| row.service.is_out(index.get()));
     let service = move || if is_out.get() { maintenance().give_back } else { maintenance().take_out };
     let obstacle = Memo::new(move |_| row.service.obstacle(index.get()));
+    let can_follow = cells.is(|node| node.foreign && !node.state.is_down());
     let follow = move || {
         view! {
             <button
@@ -345,7 +346,7 @@ fn actions(
             >
                 {|| monitor().switch}
             </button>
-            {move || foreign.get().then(follow)}
+            {move || can_follow.get().then(follow)}
             // One button for both, which keeps the focus.
             <button
                 type="button"

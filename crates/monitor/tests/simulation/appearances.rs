@@ -24,6 +24,23 @@ fn no_link_is_cut_because_a_node_of_another_cluster_answers_at_the_address_of_a_
     assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![2])]);
 }
 
+/// Regression test: the advice was also to correct a list that was right.
+#[test]
+fn an_address_that_another_cluster_has_left_is_that_of_a_dead_node_and_no_report_from_there_counts() {
+    let mut observer = Observer::settled();
+    let foreign = &mut observer.nodes[2];
+    (foreign.is_foreign, foreign.health.term, foreign.health.role) = (true, Some(99), Some(Role::Leader));
+    observer.pass(5);
+    observer.nodes[2].failure = REFUSED;
+    observer.pass(5);
+
+    let report = PeerReport { term: Some(99), leader: Some(2), quorum: Some(true), size: 9, ..PeerReport::default() };
+    let asked = Observation::Asked { node: 2, took: Duration::from_secs(1), reply: Reply::Report(report) };
+    observer.monitor.handle([asked], observer.now);
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![2])]);
+    assert_eq!((observer.status().leading(), observer.status().size), (Some(0), 3));
+}
+
 /// Regression test: "Bookings stopped" and "check that the nodes are running" stood while people booked on the new cluster.
 #[test]
 fn a_stop_gives_way_to_doubt_and_to_another_remedy_when_a_new_cluster_answers() {
