@@ -20,7 +20,7 @@ use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
 use crate::operator::Operator;
-use crate::operator::words::summary::doubt_about_unlisted;
+use crate::operator::words::margin::doubt_about_unlisted;
 use crate::operator::words::with_article;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;

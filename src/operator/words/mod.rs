@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod gateways;
 pub mod incident;
+pub mod margin;
 pub mod matrix;
 pub mod node;
 pub mod summary;

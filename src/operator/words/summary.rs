@@ -5,6 +5,7 @@ use monitor::{
 };
 
 use super::advice::is_in_title;
+use super::margin::margin;
 use super::{names, with_article};
 use crate::i18n::connection::connection;
 use crate::i18n::maintenance::planned;
@@ -134,53 +135,6 @@ pub fn background(fault: Fault) -> Option<&'static str> {
 pub fn doubt_about_sole_tester(index: usize, node: &NodeStatus) -> Option<String> {
     let tester = node.sole_tester.filter(|_| is_down(node))?;
     Some(problems().sole_tester.fill([&with_article(&[index]), &with_article(&[tester])]))
-}
-
-/// Returns how many nodes may fail or, if none may, which ones are needed.
-pub fn margin(status: &Status) -> Option<String> {
-    let text = texts();
-    match status.bookings {
-        Bookings::No => return None,
-        Bookings::Unknown if status.reports_quorum => return Some(with_needed(problems().unconfirmed, status)),
-        // The nodes that would report it may not have answered yet.
-        Bookings::Unknown if !status.is_checked() || status.answering() == 0 => return None,
-        Bookings::Unknown => return Some(with_needed(problems().untold, status)),
-        Bookings::Yes if !status.reports_quorum => return Some(with_needed(problems().no_margin, status)),
-        Bookings::Yes => {}
-    }
-
-    let missing = status.missing();
-    let are_all_gone = missing.iter().all(|node| status.nodes[*node].is_gone());
-    let are_all_down = are_all_gone
-        && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
-    let may_fail = status.may_fail()?;
-    let doubt = doubt_about_unlisted(status);
-    let sentence = match (may_fail, missing.is_empty()) {
-        (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _) if doubt.is_some() => with_needed(evidence().next_may_stop, status),
-        (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
-        (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
-        (0, _) => with_needed(evidence().next_may_stop, status),
-        (1, true) => text.one_may_fail.to_owned(),
-        (spare, true) => text.may_fail.of(spare).number(spare as u64),
-        (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
-    };
-
-    Some([sentence].into_iter().chain(doubt).collect::<Vec<_>>().join(" "))
-}
-
-/// Returns why members that run outside the list are no spares, if there are any such.
-pub fn doubt_about_unlisted(status: &Status) -> Option<String> {
-    let count = status.unlisted_in_doubt();
-    (count > 0).then(|| problems().unlisted_in_doubt.of(count).number(count as u64))
-}
-
-fn with_needed(sentence: &str, status: &Status) -> String {
-    let needed = if status.is_checked() { status.indispensable() } else { Vec::new() };
-    if needed.is_empty() {
-        return sentence.to_owned();
-    }
-    format!("{sentence} {}", problems().needed.fill([&with_article(&needed)]))
 }
 
 /// Returns all that there is to say about nodes, the gravest first.

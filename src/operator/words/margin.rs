@@ -1,0 +1,90 @@
+//! How much more may fail, in words.
+
+use monitor::{Bookings, Fault, Status};
+
+use super::with_article;
+use crate::i18n::problems::problems;
+use crate::i18n::situation::{evidence, situation as texts};
+
+/// Returns how many nodes may fail or, if none may, which ones are needed.
+pub fn margin(status: &Status) -> Option<String> {
+    let text = texts();
+    match status.bookings {
+        Bookings::No => return None,
+        Bookings::Unknown if status.reports_quorum => return Some(with_needed(problems().unconfirmed, status)),
+        // The nodes that would report it may not have answered yet.
+        Bookings::Unknown if !status.is_checked() || status.answering() == 0 => return None,
+        Bookings::Unknown => return Some(with_needed(problems().untold, status)),
+        Bookings::Yes if !status.reports_quorum => return Some(with_needed(problems().no_margin, status)),
+        Bookings::Yes => {}
+    }
+
+    let missing = status.missing();
+    let are_all_gone = missing.iter().all(|node| status.nodes[*node].is_gone());
+    let are_all_down = are_all_gone
+        && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
+    let may_fail = status.may_fail()?;
+    let doubt = doubt_about_unlisted(status);
+    // The majority would outlast a failure, but pages need the last node of the list.
+    let has_unlisted_spare = status.unlisted > 0 && status.working() + status.unlisted > status.needed();
+    let sentence = match (may_fail, missing.is_empty()) {
+        (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
+        (0, _) if doubt.is_some() || has_unlisted_spare => with_needed(evidence().next_may_stop, status),
+        (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
+        (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
+        (0, _) => with_needed(evidence().next_may_stop, status),
+        (1, true) => text.one_may_fail.to_owned(),
+        (spare, true) => text.may_fail.of(spare).number(spare as u64),
+        (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
+    };
+
+    Some([sentence].into_iter().chain(doubt).collect::<Vec<_>>().join(" "))
+}
+
+/// Returns why members that run outside the list are no spares, if there are any such.
+pub fn doubt_about_unlisted(status: &Status) -> Option<String> {
+    let count = status.unlisted_in_doubt();
+    (count > 0).then(|| problems().unlisted_in_doubt.of(count).number(count as u64))
+}
+
+fn with_needed(sentence: &str, status: &Status) -> String {
+    let needed = if status.is_checked() { status.indispensable() } else { Vec::new() };
+    if needed.is_empty() {
+        return sentence.to_owned();
+    }
+    format!("{sentence} {}", problems().needed.fill([&with_article(&needed)]))
+}
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Member, Monitor, NodeFacts, Observation, PeerReport, Reply};
+
+    use super::*;
+    use crate::api_service::failover::{Duration, HealthReport, Timestamp};
+    use crate::operator::examples::english;
+
+    /// Regression test: "If a node fails, bookings stop" was said of three sound nodes behind a load balancer.
+    #[test]
+    fn a_failure_only_may_stop_bookings_if_the_list_has_one_address_for_a_sound_cluster() {
+        let strangers = ["b", "c"].map(|id| Member { id: id.into(), is_up: Some(true) }).to_vec();
+        let report = PeerReport {
+            leader: Some(0),
+            quorum: Some(true),
+            size: 3,
+            strangers,
+            sound_strangers: 2,
+            ..PeerReport::default()
+        };
+
+        let mut monitor = Monitor::new(1, Timestamp::ZERO);
+        let mut facts = NodeFacts::default();
+        for now in (1..20).map(|second| Timestamp::from_millis(second * 1_000)) {
+            facts.record_check(Ok(&HealthReport::default()), now, now);
+            let asked = Observation::Asked { node: 0, took: Duration::ZERO, reply: Reply::Report(report.clone()) };
+            monitor.handle([Observation::Node(0, facts), asked], now);
+        }
+
+        let words = english(|| margin(monitor.status()).unwrap_or_default());
+        assert_eq!(words, "A single failure may now stop bookings. Do not stop node 0.");
+    }
+}
