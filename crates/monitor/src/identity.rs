@@ -2,16 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::majority;
-
-/// Returns for each node whether it names a cluster that most of those which name one do not. In a tie, none can be counted on.
-/// A gateway goes by this; in a page, the failover has decided already, because it must not send the token there.
-pub fn of_other_cluster(cluster_ids: &[Option<&str>]) -> Vec<bool> {
-    let named = || cluster_ids.iter().flatten();
-    let ours = named().find(|id| named().filter(|other| other == id).count() >= majority(named().count()));
-    cluster_ids.iter().map(|id| id.is_some() && id.as_ref() != ours).collect()
-}
-
 /// What an observer knows about a node of its list.
 #[derive(Clone, Debug, Default)]
 pub struct Listed<'a> {
@@ -180,12 +170,5 @@ mod tests {
         assert_eq!(Names::new(&listed, &[missed("a", false), missed("b", false)]).id(0), Some("a"));
         assert_eq!(Names::new(&listed, &[missed("a", true), missed("b", false)]).id(0), None);
         assert_eq!(Names::new(&listed[..1], &[missed("a", true)]).id(0), Some("a"));
-    }
-
-    #[test]
-    fn a_node_is_foreign_unless_most_of_those_that_name_a_cluster_name_its_own() {
-        assert_eq!(of_other_cluster(&[Some("a"), Some("b"), None, Some("a")]), [false, true, false, false]);
-        assert_eq!(of_other_cluster(&[Some("a"), Some("b"), None]), [true, true, false]);
-        assert_eq!(of_other_cluster(&[Some("a"), None, None]), [false; 3]);
     }
 }

@@ -66,7 +66,7 @@ mod unlisted;
 pub use advice::{Advice, Remedy};
 pub use bookings::{Account, Attempt, Attempts, Experience, Ledger, Outcome, ReadAccount, Standing, Verdict, remember};
 pub use evidence::Elsewhere;
-pub use identity::{Listed, Mention, Names, of_other_cluster};
+pub use identity::{Listed, Mention, Names};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;
 pub use network::{Consensus, Cut, Network, Partition};

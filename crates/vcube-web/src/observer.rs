@@ -38,6 +38,7 @@ struct Run {
     nodes: Vec<(String, NodeAddress)>,
     /// The id that each has last told, unless it belongs to another cluster.
     ids: Vec<Option<String>>,
+    membership: identity::Membership,
     reaches_node: Option<bool>,
     /// Since when this machine has had no socket for the check of some node.
     unchecked_since: Option<Timestamp>,
@@ -53,6 +54,7 @@ impl Run {
         Self {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             ids: Vec::new(),
+            membership: identity::Membership::default(),
             reaches_node: None,
             unchecked_since: None,
             monitor: Monitor::new(nodes.len(), clock::now()),
@@ -75,8 +77,7 @@ impl Run {
     fn observe(&mut self, nodes: &[Node], siblings: &[Sibling], record: Option<&Record>) -> Vec<Observation> {
         identity::forget_moved_ids(nodes);
         let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
-        let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
-        let is_foreign = monitor::of_other_cluster(&clusters);
+        let is_foreign = self.membership.review(&healths);
         let listed: Vec<_> =
             healths.iter().zip(&is_foreign).map(|(health, is_foreign)| health.listed(*is_foreign)).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();

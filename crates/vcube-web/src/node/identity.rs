@@ -1,9 +1,37 @@
-//! Which member of the cluster an address stands for. Its last answer may have been given in place of a dead node.
+//! Which cluster is the right one, and which of its members an address stands for. Its last answer may have been given in place of a dead node.
 
-use monitor::Listed;
+use monitor::{Listed, majority};
 
 use super::{Health, Node};
 use crate::locked;
+
+/// Decides which cluster a gateway watches. In a page, the failover does, because it must not send the token to another.
+#[derive(Default)]
+pub struct Membership {
+    /// The last cluster that has answered at most addresses, and no other at any.
+    undisputed: Option<String>,
+}
+
+impl Membership {
+    /// Returns for each node whether it has last named another cluster. In a tie, none can be counted on.
+    pub fn review(&mut self, healths: &[Health]) -> Vec<bool> {
+        let answering: Vec<&str> = healths.iter().filter_map(|health| health.report()?.cluster_id.as_deref()).collect();
+        let present = named_by(majority(healths.len()), &answering);
+        if present.is_some() && answering.iter().all(|id| Some(*id) == present) {
+            self.undisputed = present.map(str::to_owned);
+        }
+
+        let named = || healths.iter().map(|health| health.last_report.cluster_id.as_deref());
+        let last: Vec<&str> = named().flatten().collect();
+        let ours = present.or(self.undisputed.as_deref()).or_else(|| named_by(majority(last.len()), &last));
+        named().map(|id| id.is_some() && id != ours).collect()
+    }
+}
+
+/// Returns a cluster that is among the `ids` so many `times` or more.
+fn named_by<'a>(times: usize, ids: &[&'a str]) -> Option<&'a str> {
+    ids.iter().copied().find(|id| ids.iter().filter(|other| *other == id).count() >= times)
+}
 
 /// Forgets the id of each node that is down, if another one answers with it. The two addresses may have been swapped, or a proxy
 /// may have fallen back from the one to the other.
@@ -46,6 +74,35 @@ mod tests {
     use crate::node::view::View;
     use crate::observer::Observer;
     use crate::testing::nodes;
+
+    /// Returns which nodes are foreign after rounds of checks. Each letter is the cluster that a node names, and `-` is no answer.
+    fn foreign_after(rounds: &[&str]) -> Vec<bool> {
+        let (nodes, mut membership) = (nodes("http://a http://b http://c"), Membership::default());
+        let review = |round: &&str| {
+            for (node, cluster) in nodes.iter().zip(round.chars()) {
+                let answer = (cluster != '-').then(|| json!({ "clusterId": cluster }));
+                node.hear(&[answer.clone(), answer]);
+            }
+            membership.review(&Vec::from_iter(nodes.iter().map(Node::health)))
+        };
+        rounds.iter().map(review).collect::<Vec<_>>().remove(rounds.len() - 1)
+    }
+
+    #[test]
+    fn a_node_is_foreign_unless_most_of_those_that_name_a_cluster_name_its_own() {
+        assert_eq!(foreign_after(&["aba"]), [false, true, false]);
+        assert_eq!(foreign_after(&["ab-"]), [true, true, false]);
+        assert_eq!(foreign_after(&["a--"]), [false; 3]);
+        assert_eq!(foreign_after(&["aaa", "abb"]), [true, false, false]);
+    }
+
+    /// Regression test: the only right node belonged to another cluster, by the word of two that had long gone.
+    #[test]
+    fn without_a_majority_that_answers_the_last_undisputed_cluster_is_the_right_one() {
+        assert_eq!(foreign_after(&["aaa", "abb", "a--"]), [false, true, true]);
+        assert_eq!(foreign_after(&["aaa", "b--"]), [true, false, false]);
+        assert_eq!(foreign_after(&["aaa", "bb-", "b--"]), [false, false, true]);
+    }
 
     /// Regression test: a dead node was also named as a member that the list lacks.
     #[test]
