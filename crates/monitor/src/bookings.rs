@@ -94,6 +94,8 @@ pub struct Experience {
     pub blamed_here: BTreeSet<usize>,
     /// The nodes that serve at present, but have failed again and again since then.
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
+    /// The nodes that were failing or unstable when a page could last load a record. It cannot tell whether they still are.
+    pub once_blamed: BTreeSet<usize>,
 }
 
 impl Experience {
@@ -344,6 +346,7 @@ impl Ledger {
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
+            once_blamed: BTreeSet::new(),
         }
     }
 

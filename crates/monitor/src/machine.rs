@@ -389,6 +389,11 @@ impl Monitor {
             || has_yet_to_catch_up
             || tracks.lagging.is_recent()
             || evidence.fails_calls().is_none();
+        let mut undecided = undecided(tracks.keyed(node));
+        if self.tracks.experience.once_blamed.contains(&node) {
+            undecided.extend([Key::FailingCalls(node), Key::Unstable(node)]);
+        }
+
         NodeStatus {
             contact,
             problems,
@@ -410,7 +415,7 @@ impl Monitor {
             is_member: diagnosis.is_member(node),
             runs: diagnosis.is_running(node) || tracks.is_unreachable(),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
-            undecided: undecided(tracks.keyed(node)),
+            undecided,
             is_dependable: diagnosis.is_member(node)
                 && is_sound
                 && !tracks.cut_off.is_found()

@@ -169,9 +169,9 @@ fn is_news(problem: &Problem, status: &Status) -> bool {
 /// Returns for how long a problem has to be over before that is told.
 fn all_clear_after(problem: &Problem) -> Duration {
     match problem.key {
+        _ if problem.is_relapse => STABLE_AFTER,
         // What the observer knew before it was blind is outdated until then.
         Key::Offline => RECONNECTS_WITHIN,
-        _ if problem.is_relapse => STABLE_AFTER,
         // Somebody is waiting for this news.
         Key::Stopped | Key::FailingBookings => Duration::ZERO,
         _ => ALL_CLEAR_AFTER,

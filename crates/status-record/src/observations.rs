@@ -23,6 +23,9 @@ impl History {
         let ago = |ms: u64| now.saturating_sub(Duration::from_millis(ms));
         let positions = Positions::of(keys);
 
+        // Only a gateway would see that travellers are served again.
+        let is_recent = self.unheard_since.is_none_or(|at| now_ms.saturating_sub(at) < FINDS_ALL_WITHIN_MS);
+
         let mut recorded = Recorded { read_at: now, ..Recorded::default() };
         let mut experience = Experience::default();
         for incident in self.open() {
@@ -31,6 +34,7 @@ impl History {
             recorded.problems.extend(incident.kind.problem(&nodes).map(|key| (key, since)));
             match (incident.kind, &nodes[..]) {
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
+                (Kind::Unstable | Kind::FailingCalls, _) if !is_recent => experience.once_blamed.extend(nodes),
                 (Kind::Unstable, &[node]) => experience.unstable_nodes.extend([(node, since)]),
                 // A page has its own `config.json`, and another may have a forgotten entry.
                 (Kind::Maintenance, _) if !incident.is_probed => recorded.out_of_service.extend(nodes),
@@ -41,8 +45,7 @@ impl History {
             }
         }
 
-        // The cause that has come last is the one that travellers meet with now. Only a gateway would see the next booking succeed.
-        let is_recent = self.unheard_since.is_none_or(|at| now_ms.saturating_sub(at) < FINDS_ALL_WITHIN_MS);
+        // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
         experience.failures = self
             .open_failures()

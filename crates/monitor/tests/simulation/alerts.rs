@@ -1,7 +1,7 @@
 //! What an operator is told, and when. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Alert, Bookings, Fault, Key, Notifier, Sight};
+use monitor::{Alert, Bookings, Experience, Failing, Fault, Key, Notifier, Observation, Sight};
 
 use crate::cases::{faults, summary, told, watching, with};
 use crate::cluster::Cluster;
@@ -170,6 +170,37 @@ fn a_site_that_is_not_reached_is_news_only_when_the_network_of_the_device_has_be
         page.pass(30);
 
         assert_eq!(told(&page), news);
+    }
+}
+
+/// Regression test: a gateway that crashed every 12 s raised five alerts and five all-clears in a minute.
+#[test]
+fn a_site_that_keeps_dropping_out_has_its_second_all_clear_only_after_a_minute() {
+    let mut page = with(&[]);
+    for _ in 0..5 {
+        for (sight, seconds) in [(Sight::Offline { has_network: true }, 4), (Sight::Clear, 15)] {
+            page.sight = sight;
+            page.pass(seconds);
+        }
+    }
+    assert_eq!(page.told(Key::Offline), (2, 1));
+
+    page.pass(60);
+    assert_eq!(page.told(Key::Offline), (2, 2));
+}
+
+#[test]
+fn a_node_has_no_all_clear_because_the_record_that_blamed_it_can_no_longer_be_loaded() {
+    let mut page = with(&[]);
+    let blamed = Experience { failing_nodes: [(1, Failing::Bookings)].into(), ..Experience::default() };
+    let unheard = Experience { once_blamed: [1].into(), ..Experience::default() };
+
+    for (experience, has_problem, alerts) in
+        [(blamed, true, (1, 0)), (unheard, false, (1, 0)), (Experience::default(), false, (1, 1))]
+    {
+        page.hear(vec![Observation::Bookings(experience)]);
+        page.pass(40);
+        assert_eq!((!page.status().problems.is_empty(), page.told(Key::FailingCalls(1))), (has_problem, alerts));
     }
 }
 

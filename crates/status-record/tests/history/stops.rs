@@ -427,8 +427,10 @@ fn a_stop_names_only_the_nodes_that_every_gateway_has_missed() {
 
 /// Regression test: "none has succeeded for 1 min" went on counting while people booked at a gateway without a record.
 #[test]
-fn a_record_that_can_no_longer_be_loaded_shows_only_for_some_seconds_that_bookings_fail() {
-    let mut lost = record("a", &[entry((FailingBookings, 900, NOW), 2, [])], None);
+fn a_record_that_can_no_longer_be_loaded_shows_only_for_some_seconds_that_bookings_or_nodes_fail() {
+    let of_node = |kind, node| Entry { nodes: vec![node], ..entry((kind, 900, NOW), 0, []) };
+    let entries = [entry((FailingBookings, 900, NOW), 2, []), of_node(FailingCalls, 1), of_node(Unstable, 2)];
+    let mut lost = record("a", &entries, None);
     lost.lose();
 
     for (later, are_failing) in [(11, true), (13, false)] {
@@ -436,5 +438,7 @@ fn a_record_that_can_no_longer_be_loaded_shows_only_for_some_seconds_that_bookin
             history(&[&lost]).observations(&words("a b c"), None, (NOW + later) * 1_000, Timestamp::ZERO);
         let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
         assert_eq!(experience.failures.is_some(), are_failing);
+        let blamed = experience.failing_nodes.len() + experience.unstable_nodes.len();
+        assert_eq!((blamed, experience.once_blamed.len()), if are_failing { (2, 0) } else { (0, 2) });
     }
 }
