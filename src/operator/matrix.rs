@@ -218,10 +218,12 @@ impl ObservedNode {
         let reported = report.and_then(|report| report.view.as_ref()?.node_id.as_deref());
         // The last report of a node that is down may be that of another, which has answered in its place.
         let id = if self.state.is_down() { self.id.as_deref().or(reported) } else { reported.or(self.id.as_deref()) };
+        // One of another cluster gets no call, and so may stay down although it passes its checks.
+        let is_left_by_foreign_node = self.foreign && self.last_seen < self.last_checked;
         Listed {
             id: id.filter(|_| !self.foreign && self.same_as.is_none()),
             address: self.same_as.is_none().then(|| topology::address_of(&self.url)),
-            is_nameless: (self.id.is_none() || self.foreign) && self.state.is_down(),
+            is_nameless: (self.id.is_none() || is_left_by_foreign_node) && self.state.is_down(),
             is_anonymous: self.id.is_none() && self.state.answers(),
         }
     }

@@ -156,11 +156,11 @@ pub fn slower_than(node: &NodeSnapshot) -> Option<String> {
 }
 
 /// Describes what is special about a node's identity: it belongs to another cluster, is a duplicate of a listed node,
-/// or is a load balancer. The reason why a node is down, or one of this cluster is unhealthy, takes precedence. `None` when there is
+/// or is a load balancer. The reason why a check has failed, or a node of this cluster is unhealthy, takes precedence. `None` when there is
 /// nothing to report.
 pub fn identity_words(node: &NodeSnapshot) -> Option<String> {
     let text = monitor();
-    if node.foreign && !node.state.is_down() {
+    if node.foreign && node.last_check_failure().is_none() {
         let cluster = node.health.as_ref()?.cluster_id.as_deref()?;
         return Some(text.foreign.fill([cluster]));
     }
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn who_a_node_says_that_it_is_comes_after_why_it_is_not_well_and_another_cluster_unless_it_is_down() {
+    fn who_a_node_says_that_it_is_comes_after_why_it_is_not_well_and_another_cluster_unless_its_check_has_failed() {
         let urls = [NodeUrl::from_normalized("http://a")];
         let mut node =
             Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO).snapshot(Timestamp::ZERO).nodes.remove(0);
@@ -253,8 +253,9 @@ mod tests {
         assert_eq!(speaking(Lang::En, || identity_words(&node)), None);
         node.foreign = true;
         node.health = Some(HealthReport { cluster_id: Some("c2".into()), ..HealthReport::default() });
+        node.checks = vec![Check { at: Timestamp::ZERO, result: Err(FailureReason::Network) }];
         assert_eq!(speaking(Lang::En, || identity_words(&node)), None);
-        node.state = NodeState::Suspect;
+        node.checks.push(Check { at: Timestamp::ZERO, result: Ok(Duration::ZERO) });
         let words = speaking(Lang::Fr, || identity_words(&node));
         assert_eq!(
             words.as_deref().map(plain).as_deref(),

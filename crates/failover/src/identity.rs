@@ -72,6 +72,11 @@ impl Identity {
         self.was_added_later = true;
     }
 
+    /// Records that the address has failed. Another node that answers there afterwards has replaced the last one, and shows no balancer.
+    pub fn forget_last_name(&mut self) {
+        self.last_name = None;
+    }
+
     /// Records the ids that a probe has returned. An address that turns to another cluster has been changed, and is no balancer.
     pub fn record_ids(&mut self, id: Option<&Arc<str>>, cluster: Option<&Arc<str>>, policy: &IdentityPolicy) {
         let Some(id) = id else { return };
@@ -182,25 +187,21 @@ impl Failover {
         }
     }
 
-    /// Forgets the id of each other address of the node at `index`, which has just answered, if that address has failed. While the
+    /// Forgets the id of each other address of the node at `index`, which answers, if that address has failed. While the
     /// list lacks a member, it may be that member's, whose proxy had fallen back to this node.
     pub(crate) fn forget_failed_duplicates(&mut self, index: usize, now: Timestamp) {
         if self.summary.duplicates == 0 || !self.lacks_member() {
             return;
         }
 
-        let has_failed = |node: &Node| node.state().is_down() && !node.is_half_open();
         let physical_id = self.nodes[index].physical_id();
         let failed: Vec<usize> = (0..self.nodes.len())
             .filter(|other| *other != index && self.nodes[*other].physical_id() == physical_id)
-            .filter(|other| has_failed(&self.nodes[*other]))
+            .filter(|other| self.nodes[*other].is_gone())
             .collect();
 
         for other in failed {
-            self.change_node(other, now, |node, _| {
-                node.reported.forget_id();
-                node.identity.last_name = None;
-            });
+            self.change_node(other, now, |node, _| node.reported.forget_id());
             self.update_duplicates(other, now);
             self.apply_maintenance_list(now);
         }

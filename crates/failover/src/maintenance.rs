@@ -175,6 +175,11 @@ impl Failover {
         }
 
         self.maintenance_list.unlisted = ids;
+        for index in 0..self.nodes.len() {
+            if self.nodes[index].state().answers() {
+                self.forget_failed_duplicates(index, now);
+            }
+        }
         self.apply_maintenance_list(now);
         self.finish_event(now);
     }

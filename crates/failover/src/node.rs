@@ -193,6 +193,11 @@ impl Node {
         self.traffic.has_succeeded_since(started) || (class == Class::Write && self.reported.lacks_quorum())
     }
 
+    /// Returns whether the node has failed, and has not answered since.
+    pub fn is_gone(&self) -> bool {
+        self.state().is_down() && !self.is_half_open()
+    }
+
     /// Returns whether the node has ever answered a probe with a health report.
     pub fn has_reported(&self) -> bool {
         self.reported.health.is_some()

@@ -324,7 +324,7 @@ impl NodeFacts {
 
     /// Returns whether a node of another cluster has ceased to answer here. The address may be that of a dead member.
     pub(crate) fn is_left_by_foreign_node(&self) -> bool {
-        self.is_foreign && self.is_up() == Some(false)
+        self.is_foreign && self.is_up() == Some(false) && !self.has_passed()
     }
 
     /// Drops what was last answered at its address.

@@ -150,7 +150,9 @@ fn cause(best: &Incident, accounts: &[&Incident], current: &[&Incident]) -> Opti
         Kind::FailingBookings => accounts.iter().max_by_key(|one| one.span().end)?.cause.clone(),
         // A node has failed only some kind of requests if all gateways say so.
         Kind::FailingCalls => {
-            let mut causes = current.iter().map(|one| &one.cause);
+            // While no record can be loaded, their last word stands.
+            let last = accounts.iter().max_by_key(|one| one.span().end).filter(|_| current.is_empty());
+            let mut causes = current.iter().chain(last).map(|one| &one.cause);
             let first = causes.next()?;
             first.clone().filter(|_| causes.all(|other| other == first))
         }

@@ -317,7 +317,7 @@ fn actions(
     let is_out = Memo::new(move |_| row.service.is_out(index.get()));
     let service = move || if is_out.get() { maintenance().give_back } else { maintenance().take_out };
     let obstacle = Memo::new(move |_| row.service.obstacle(index.get()));
-    let can_follow = cells.is(|node| node.foreign && !node.state.is_down());
+    let can_follow = cells.is(|node| node.foreign && node.last_check_failure().is_none());
     let follow = move || {
         view! {
             <button

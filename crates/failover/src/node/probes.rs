@@ -72,6 +72,9 @@ impl Node {
             self.stats.probe_throttled_at = Some(cx.now);
         }
         if let Some(report) = probe.report {
+            if self.is_gone() {
+                self.identity.forget_last_name();
+            }
             self.identity.record_ids(report.node_id.as_ref(), report.cluster_id.as_ref(), &cx.policy.identity);
             self.reported.receive(report);
         }

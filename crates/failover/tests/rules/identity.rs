@@ -261,6 +261,20 @@ fn an_address_that_names_changing_ids_is_a_balancer_and_the_same_as_nobody() {
     assert!(!world.snapshot().nodes[2].balancer, "an address with a stable id is a single node");
 }
 
+/// Regression test: a node was counted twice for a minute, because two addresses were swapped during an outage.
+#[test]
+fn an_address_that_returns_from_an_outage_with_another_id_is_no_balancer() {
+    let mut world = named(&[(0, "ours"), (1, "ours"), (2, "ours")]);
+    world.kill(2);
+    world.advance(60_000);
+    world.reports[2] = of_cluster(1, "ours");
+    world.revive(2);
+    world.round();
+
+    let node = &world.snapshot().nodes[2];
+    assert_eq!((node.balancer, node.same_as), (false, Some(1)));
+}
+
 #[test]
 fn an_address_that_has_led_to_another_cluster_for_a_while_is_no_balancer() {
     let mut world = named(&[(1, "ours"), (2, "ours"), (3, "ours")]);

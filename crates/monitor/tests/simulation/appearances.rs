@@ -1,6 +1,6 @@
 //! Answers that mislead, because a firewall, a cache, another cluster or a cut link makes a node seem what it is not.
 
-use failover::{Duration, FailureReason, Role, Timestamp};
+use failover::{Check, Duration, Failover, FailureReason, NodeState, NodeUrl, Policy, Role, Timestamp};
 use monitor::{
     Bookings, Experience, Fault, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Recorded, Remedy,
     Reply, View,
@@ -39,6 +39,20 @@ fn an_address_that_another_cluster_has_left_is_that_of_a_dead_node_and_no_report
     observer.monitor.handle([asked], observer.now);
     assert_eq!(observer.remedies(), [(Remedy::Start, vec![2])]);
     assert_eq!((observer.status().leading(), observer.status().size), (Some(0), 3));
+}
+
+/// The failover trusts a node again only after a call, and sends none there.
+#[test]
+fn a_node_of_another_cluster_that_passes_its_checks_is_named_although_the_failover_keeps_it_down() {
+    let now = Timestamp::from_millis(1_000);
+    let mut node =
+        Failover::new(&[NodeUrl::from_normalized("http://a")], Policy::default(), 1, now).snapshot(now).nodes.remove(0);
+    (node.foreign, node.state) = (true, NodeState::Probing);
+    node.checks = vec![Check { at: now, result: Ok(Duration::ZERO) }];
+
+    let mut monitor = Monitor::new(1, Timestamp::ZERO);
+    monitor.handle([Observation::Node(0, NodeFacts::new(&node, None))], now);
+    assert!(monitor.status().problem(Key::Misconfigured(0)).is_some());
 }
 
 /// Regression test: "Bookings stopped" and "check that the nodes are running" stood while people booked on the new cluster.

@@ -1,6 +1,6 @@
 //! Bookings that stop or fail at only some of the gateways.
 
-use monitor::{ByRead, FailsAt};
+use monitor::{ByRead, Failing, FailsAt};
 use status_record::Timeline;
 
 use super::*;
@@ -429,7 +429,8 @@ fn a_stop_names_only_the_nodes_that_every_gateway_has_missed() {
 #[test]
 fn a_record_that_can_no_longer_be_loaded_shows_only_for_some_seconds_that_bookings_or_nodes_fail() {
     let of_node = |kind, node| Entry { nodes: vec![node], ..entry((kind, 900, NOW), 0, []) };
-    let entries = [entry((FailingBookings, 900, NOW), 2, []), of_node(FailingCalls, 1), of_node(Unstable, 2)];
+    let blame = Entry { cause: Some("only-bookings".into()), ..of_node(FailingCalls, 1) };
+    let entries = [entry((FailingBookings, 900, NOW), 2, []), blame, of_node(Unstable, 2)];
     let mut lost = record("a", &entries, None);
     lost.lose();
 
@@ -438,7 +439,10 @@ fn a_record_that_can_no_longer_be_loaded_shows_only_for_some_seconds_that_bookin
             history(&[&lost]).observations(&words("a b c"), None, (NOW + later) * 1_000, Timestamp::ZERO);
         let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
         assert_eq!(experience.failures.is_some(), are_failing);
-        let blamed = experience.failing_nodes.len() + experience.unstable_nodes.len();
-        assert_eq!((blamed, experience.once_blamed.len()), if are_failing { (2, 0) } else { (0, 2) });
+        assert_eq!(experience.failing_nodes.get(&1), are_failing.then_some(&Failing::Bookings));
+        assert_eq!(
+            (experience.unstable_nodes.len(), experience.once_blamed.len()),
+            if are_failing { (1, 0) } else { (0, 2) }
+        );
     }
 }
