@@ -175,18 +175,8 @@ impl Failover {
         }
 
         self.maintenance_list.unlisted = ids;
-        for index in 0..self.nodes.len() {
-            if self.nodes[index].state().answers() {
-                self.forget_failed_duplicates(index, now);
-            }
-        }
         self.apply_maintenance_list(now);
         self.finish_event(now);
-    }
-
-    /// Returns whether the cluster is known to have a member that the client may not list.
-    pub(crate) fn lacks_member(&self) -> bool {
-        !self.maintenance_list.unlisted.is_empty()
     }
 
     /// Sets the nodes that the configuration takes out of service, by their URLs.
@@ -201,7 +191,7 @@ impl Failover {
 
     /// Finds the nodes of the listed ids. Nodes that have been stopped since before the page was opened have never reported
     /// their ids. They count as listed if just as many ids match no node.
-    pub(crate) fn apply_maintenance_list(&mut self, now: Timestamp) {
+    fn apply_maintenance_list(&mut self, now: Timestamp) {
         let listed_ids = self.maintenance_list.ids.iter().filter(|id| !self.maintenance_list.unlisted.contains(id));
         let unmatched_ids = listed_ids.filter(|id| self.nodes.iter().all(|node| node.reported.node_id() != Some(id)));
         let nodes_without_id = self.count_nodes(|node| node.reported.node_id().is_none());

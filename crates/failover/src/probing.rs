@@ -227,7 +227,6 @@ impl Failover {
             None => self.nodes[index].time_to_first_byte.reset(),
         }
 
-        let has_report = report.is_some();
         let ended = EndedProbe {
             began: probe.started,
             outcome,
@@ -239,9 +238,6 @@ impl Failover {
         self.change_node(index, now, |node, cx| node.probe_ended(ended, cx));
 
         self.update_identity(index, now);
-        if has_report {
-            self.forget_failed_duplicates(index, now);
-        }
         self.reevaluate_slow_node(index, now);
         self.evaluate_slowness(now);
         if answer.is_some() {

@@ -116,6 +116,10 @@ impl GatewayList {
         self.listed.contains(&gateway)
     }
 
+    pub fn find_listed(&self, origin: &str) -> Option<usize> {
+        self.listed.iter().copied().find(|gateway| *self.gateways[*gateway].origin == *origin)
+    }
+
     /// Returns every gateway in the order in which a request to the `node` at `position` tries them. Node N begins at
     /// gateway N modulo their number, so that one gateway that hangs delays no more than one node that hangs. A node that
     /// was silent through one gateway begins at the next, because a partition may lie between the two.

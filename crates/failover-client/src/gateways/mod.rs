@@ -131,9 +131,9 @@ impl Gateways {
 
     /// Probes the gateway at an origin, if that is listed.
     pub fn probe_origin(&self, origin: &str) {
-        self.start_routine_probes(
-            self.read(|list| list.all().into_iter().filter(|gateway| *list.origin(*gateway) == *origin).collect()),
-        );
+        if let Some(gateway) = self.read(|list| list.find_listed(origin)) {
+            self.start_probe(gateway, ProbeReason::Routine);
+        }
     }
 
     /// Resolves when the gateway is down while another one is up.

@@ -361,6 +361,15 @@ fn a_gateway_that_carries_no_request_is_found_lost_as_soon_as_that_is_asked_for(
     }
 }
 
+/// Regression test: the page of a site with a single gateway panicked when its record did not arrive.
+#[test]
+fn no_gateway_is_probed_at_a_site_that_lists_none() {
+    let mut stage = Stage::new(0);
+    stage.api.probe_gateway(GATEWAYS[0]);
+    stage.advance(100);
+    assert!(stage.requests().is_empty());
+}
+
 #[test]
 fn a_lost_gateway_is_found_again_as_soon_as_that_is_asked_for() {
     let mut stage = stage();
