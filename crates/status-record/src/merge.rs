@@ -49,6 +49,9 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
 
     let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
     let mut incidents: Vec<Incident> = incidents.collect();
+    for incident in incidents.iter_mut().filter(|one| has_ended_by_removal(one, witnesses)) {
+        incident.end = Some(End::Removed);
+    }
     if topic.0 == Kind::Stopped {
         let known: Vec<Spans> = witnesses.iter().map(|witness| known_times(witness, witnesses)).collect();
         for stop in &mut incidents {
@@ -59,6 +62,13 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
         }
     }
     incidents
+}
+
+/// Returns whether the gateways have gone on without the node of an incident at its end, and still do. Its problem may last.
+fn has_ended_by_removal(incident: &Incident, witnesses: &[Witness]) -> bool {
+    let Some(end) = incident.ended.filter(|_| incident.kind.is_of_node()) else { return false };
+    let later = || witnesses.iter().flat_map(|witness| &witness.runs).filter(|run| run.span.end > end);
+    later().any(|run| run.span.contains(&end)) && later().all(|run| !run.watches(&incident.subject))
 }
 
 /// Returns the times of which a gateway has a record, or in which another has missed it.
@@ -151,7 +161,8 @@ fn cause(best: &Incident, accounts: &[&Incident], current: &[&Incident]) -> Opti
         // A node has failed only some kind of requests if all gateways say so.
         Kind::FailingCalls => {
             // While no record can be loaded, their last word stands.
-            let last = accounts.iter().max_by_key(|one| one.span().end).filter(|_| current.is_empty());
+            let end = accounts.iter().map(|one| one.span().end).max()?;
+            let last = accounts.iter().filter(|one| current.is_empty() && end - one.span().end <= TOLERANCE_MS);
             let mut causes = current.iter().chain(last).map(|one| &one.cause);
             let first = causes.next()?;
             first.clone().filter(|_| causes.all(|other| other == first))

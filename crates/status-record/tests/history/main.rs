@@ -112,6 +112,16 @@ fn a_problem_goes_on_over_a_restart_of_the_only_gateway_or_has_ended_unseen() {
     assert_eq!(gaps(&[&only]), [(Unwatched, 120, 300)]);
 }
 
+/// Regression test: a node that stayed dead was down for "at most 18 s".
+#[test]
+fn an_outage_has_not_ended_unseen_if_its_node_has_left_the_list_with_a_restart() {
+    for (nodes, end) in [(vec![0, 2], End::Removed), (vec![0, 1, 2], End::Unseen)] {
+        let mut record = page(&[(Watched, 1, 120), (Down, 100, 120), (Watched, 121, NOW)], 0);
+        record.open[0].nodes = nodes;
+        assert_eq!(history(&[&of_page(record)]).incidents[0].end, Some(end));
+    }
+}
+
 #[test]
 fn neither_a_lost_gateway_nor_one_that_is_starting_contradicts_the_others() {
     let mut lost = Replica::default();
