@@ -4,7 +4,7 @@
 use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
+use monitor::{Demand, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
 use status_record::{History, Incident, Kind};
 
 use super::alerts::Alerts;
@@ -125,6 +125,16 @@ impl Driver {
         Effect::new(move |_| {
             let ids = unlisted.read().iter().map(|id| id.as_str().into()).collect();
             untrack(|| operator.api.client().members_unlisted(ids));
+        });
+
+        // The address of a member that seems unlisted may have led to another node before it failed.
+        let beside_missed_member = operator.select(|status| {
+            status.problem(Key::UnlistedDown).map(|_| Vec::from_iter(status.problems.iter().map(|problem| problem.key)))
+        });
+        Effect::new(move |_| {
+            if beside_missed_member.read().is_some() {
+                untrack(|| operator.api.client().forget_failed_duplicates());
+            }
         });
 
         Effect::new(move |_| {

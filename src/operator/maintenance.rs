@@ -108,7 +108,9 @@ impl Operator {
     }
 
     fn reported_id(self, index: usize) -> Option<String> {
-        self.cluster.node(index)?.with_untracked(|node| Some(node.health.as_ref()?.node_id.as_deref()?.to_owned()))
+        self.cluster
+            .node(index)?
+            .with_untracked(|node| Some(node.health.as_ref().filter(|_| !node.foreign)?.node_id.as_deref()?.to_owned()))
     }
 
     /// A node that has not answered since the page was opened has the id that no other one has, if there is just one.

@@ -1,17 +1,18 @@
 //! Lays the latest reports out for `/cluster`: how every node assesses every other, and how the browser assesses each. Nothing
 //! is concluded from it; the monitor reads the reports itself. This module is pure.
 
+mod observed;
 pub mod scene;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use monitor::{Listed, Mention, Names, USUAL_TEST_INTERVAL, is_own_test, outdated_after};
+use monitor::{Names, USUAL_TEST_INTERVAL, is_own_test, outdated_after};
 
 use crate::api_service::endpoints::cluster::{ClusterView, PeerView};
-use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, NodeState, Timestamp};
-use crate::config::topology;
+pub use observed::ObservedNode;
+pub(super) use observed::names;
 
 /// The maximum interval between two health checks of a node that does not report its opinions.
 pub const CHECK_EVERY: Duration = Duration::from_secs(12);
@@ -194,72 +195,6 @@ fn claims_to_lead(view: &ClusterView) -> bool {
     view.leader_id.is_some() && view.leader_id == view.node_id
 }
 
-/// A node as known to the browser.
-#[derive(Clone, Debug, PartialEq)]
-pub struct ObservedNode {
-    /// The index in the list.
-    pub index: usize,
-    pub url: Arc<str>,
-    pub state: NodeState,
-    /// When the node entered this state.
-    pub since: Timestamp,
-    pub last_seen: Option<Timestamp>,
-    pub last_checked: Option<Timestamp>,
-    /// The id that the node reports for itself.
-    pub id: Option<String>,
-    pub foreign: bool,
-    /// The index of the first address that leads to the same node.
-    pub same_as: Option<usize>,
-}
-
-impl ObservedNode {
-    /// Returns by what its peers may know it.
-    pub(super) fn listed<'a>(&'a self, report: Option<&'a NodeReport>) -> Listed<'a> {
-        let reported = report.and_then(|report| report.view.as_ref()?.node_id.as_deref());
-        // The last report of a node that is down may be that of another, which has answered in its place.
-        let id = if self.state.is_down() { self.id.as_deref().or(reported) } else { reported.or(self.id.as_deref()) };
-        // One of another cluster gets no call, and so may stay down although it passes its checks.
-        let is_left_by_foreign_node = self.foreign && self.last_seen < self.last_checked;
-        Listed {
-            id: id.filter(|_| !self.foreign && self.same_as.is_none()),
-            address: self.same_as.is_none().then(|| topology::address_of(&self.url)),
-            is_nameless: (self.id.is_none() || is_left_by_foreign_node) && self.state.is_down(),
-            is_anonymous: self.id.is_none() && self.state.answers(),
-        }
-    }
-
-    /// Returns whether the node answers. Health checks may have failed since its last report.
-    fn is_alive(&self, report: &NodeReport, now: Timestamp) -> bool {
-        let has_failed = self.state.is_down() && report.answered <= self.since;
-        report.is_alive(now) && !has_failed
-    }
-
-    /// Returns the status of the node's report. While the first request for it is still open, failed health checks
-    /// already show that the node is silent.
-    const fn report_status(&self, report: &NodeReport) -> ReportStatus {
-        match report.status {
-            ReportStatus::NotAsked if self.state.is_down() => ReportStatus::Silent,
-            status => status,
-        }
-    }
-}
-
-impl From<&NodeSnapshot> for ObservedNode {
-    fn from(node: &NodeSnapshot) -> Self {
-        Self {
-            index: node.index,
-            url: Arc::clone(&node.url),
-            state: node.state,
-            since: node.since,
-            last_seen: node.last_seen,
-            last_checked: node.last_checked,
-            id: node.health.as_ref().and_then(|report| report.node_id.as_deref()).map(str::to_owned),
-            foreign: node.foreign,
-            same_as: node.same_as,
-        }
-    }
-}
-
 /// A node in its role as a witness.
 // No page reads `leads_since`, `alone_since` or `knows`. They are released fields, from which `compat` draws its verdict.
 #[derive(Clone, Debug, PartialEq)]
@@ -370,22 +305,6 @@ impl OpinionMatrix {
             observed.iter().zip(&reports).map(|(node, report)| seen_by_browser(node, report, old_after, now)).collect();
         Self { now, members, browser, opinions, unlisted: unlisted.len(), tests, messages, interval }
     }
-}
-
-/// Returns how the reports name the nodes.
-pub(super) fn names<'a>(observed: &'a [ObservedNode], reports: &[&'a NodeReport]) -> Names<'a> {
-    let listed: Vec<Listed<'a>> =
-        observed.iter().zip(reports).map(|(node, report)| node.listed(Some(report))).collect();
-    let ours = observed.iter().zip(reports).filter(|(node, _)| !node.foreign);
-    let views = ours.filter_map(|(_, report)| report.view.as_ref());
-    let peers = views.flat_map(|view| view.peers.iter().map(move |peer| (view, peer)));
-    let mention = |(view, peer): (&ClusterView, &'a PeerView)| Mention {
-        id: peer.node_id.as_deref(),
-        address: peer.url.as_deref(),
-        is_missed: PeerState::of(peer.state.as_deref()) == PeerState::Faulty,
-        is_followed: view.quorum == Some(true) && view.leader_id.is_some() && view.leader_id == peer.node_id,
-    };
-    Names::new(&listed, &peers.map(mention).collect::<Vec<_>>())
 }
 
 fn member(place: usize, report: &NodeReport, names: &Names<'_>, all: &[ObservedNode], now: Timestamp) -> Member {

@@ -224,6 +224,11 @@ impl Client {
         self.0.driver.command(|core, now| core.members_unlisted(ids, now));
     }
 
+    #[doc(hidden)]
+    pub fn forget_failed_duplicates(&self) {
+        self.0.driver.command(|core, now| core.forget_failed_duplicates(now));
+    }
+
     pub fn preferred_url(&self) -> Option<Arc<str>> {
         self.0.driver.read(|core, _| core.preferred_url().cloned())
     }

@@ -103,6 +103,16 @@ impl Node {
         self.identity.was_added_later && self.state() == NodeState::Unknown
     }
 
+    /// Returns the id that it has reported in the page's cluster.
+    pub(crate) fn member_id(&self) -> Option<&Arc<str>> {
+        self.reported.node_id().filter(|_| !self.identity.is_foreign)
+    }
+
+    /// Returns whether a node of another cluster answers at its address. One that such a node has left may be that of any member.
+    pub(crate) fn answers_as_foreign(&self) -> bool {
+        self.identity.is_foreign && !self.is_gone()
+    }
+
     fn reported_cluster(&self) -> Option<&Arc<str>> {
         self.reported.health.as_ref()?.cluster_id.as_ref()
     }
@@ -187,24 +197,22 @@ impl Failover {
         }
     }
 
-    /// Forgets the id of each other address of the node at `index`, which answers, if that address has failed. While the
-    /// list lacks a member, it may be that member's, whose proxy had fallen back to this node.
-    pub(crate) fn forget_failed_duplicates(&mut self, index: usize, now: Timestamp) {
-        if self.summary.duplicates == 0 || !self.lacks_member() {
-            return;
-        }
+    /// Forgets the id of each address that has failed while its node answers at another. This is for a caller who knows that a member
+    /// is down which the list seems to lack: the address may be that member's, whose proxy had fallen back to another node.
+    #[doc(hidden)]
+    pub fn forget_failed_duplicates(&mut self, now: Timestamp) {
+        let answering = self.nodes.iter().filter(|node| node.last_probe_succeeded() && !node.is_gone());
+        let answering: Vec<NodeId> = answering.map(Node::physical_id).collect();
+        let is_failed_duplicate = |node: &Node| node.is_gone() && answering.contains(&node.physical_id());
+        let failed: Vec<usize> =
+            (0..self.nodes.len()).filter(|index| is_failed_duplicate(&self.nodes[*index])).collect();
 
-        let physical_id = self.nodes[index].physical_id();
-        let failed: Vec<usize> = (0..self.nodes.len())
-            .filter(|other| *other != index && self.nodes[*other].physical_id() == physical_id)
-            .filter(|other| self.nodes[*other].is_gone())
-            .collect();
-
-        for other in failed {
-            self.change_node(other, now, |node, _| node.reported.forget_id());
-            self.update_duplicates(other, now);
-            self.apply_maintenance_list(now);
+        for index in failed {
+            self.change_node(index, now, |node, _| node.reported.forget_id());
+            self.update_duplicates(index, now);
         }
+        self.apply_maintenance_list(now);
+        self.finish_event(now);
     }
 
     /// Re-evaluates identities after the list was edited. If no previous node remains, the cluster is determined

@@ -191,16 +191,16 @@ impl Failover {
 
     /// Finds the nodes of the listed ids. Nodes that have been stopped since before the page was opened have never reported
     /// their ids. They count as listed if just as many ids match no node.
-    fn apply_maintenance_list(&mut self, now: Timestamp) {
+    pub(crate) fn apply_maintenance_list(&mut self, now: Timestamp) {
         let listed_ids = self.maintenance_list.ids.iter().filter(|id| !self.maintenance_list.unlisted.contains(id));
-        let unmatched_ids = listed_ids.filter(|id| self.nodes.iter().all(|node| node.reported.node_id() != Some(id)));
-        let nodes_without_id = self.count_nodes(|node| node.reported.node_id().is_none());
+        let unmatched_ids = listed_ids.filter(|id| self.nodes.iter().all(|node| node.member_id() != Some(id)));
+        let nodes_without_id = self.count_nodes(|node| node.member_id().is_none() && !node.answers_as_foreign());
         let are_nodes_without_id_listed = unmatched_ids.count() == nodes_without_id;
 
         for index in 0..self.nodes.len() {
             let node = &self.nodes[index];
-            let is_listed = match node.reported.node_id() {
-                _ if node.identity.is_foreign() => false,
+            let is_listed = match node.member_id() {
+                _ if node.answers_as_foreign() => false,
                 Some(id) => self.maintenance_list.ids.contains(id),
                 None => are_nodes_without_id_listed,
             };

@@ -195,7 +195,7 @@ impl Node {
 
     /// Returns whether the node has failed, and has not answered since.
     pub fn is_gone(&self) -> bool {
-        self.state().is_down() && !self.is_half_open()
+        self.state().is_down() && !self.health.is_half_open()
     }
 
     /// Returns whether the node has ever answered a probe with a health report.

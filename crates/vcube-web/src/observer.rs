@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Ledger, Monitor, Observation, Outcome, Status};
+use monitor::{Account, Key, Ledger, Monitor, Observation, Outcome, Status};
 use status_record::Kind;
 
 use crate::attempts::Attempts;
@@ -75,9 +75,16 @@ impl Run {
     }
 
     fn observe(&mut self, nodes: &[Node], siblings: &[Sibling], record: Option<&Record>) -> Vec<Observation> {
-        identity::forget_moved_ids(nodes);
-        let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
+        if self.monitor.status().problem(Key::UnlistedDown).is_some() {
+            identity::forget_moved_ids(nodes);
+        }
+        let mut healths: Vec<Health> = nodes.iter().map(Node::health).collect();
         let is_foreign = self.membership.review(&healths);
+        let answers_as_foreign: Vec<bool> = healths
+            .iter_mut()
+            .zip(&is_foreign)
+            .map(|(health, is_foreign)| health.forget_departed(*is_foreign))
+            .collect();
         let listed: Vec<_> =
             healths.iter().zip(&is_foreign).map(|(health, is_foreign)| health.listed(*is_foreign)).collect();
         self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
@@ -85,7 +92,8 @@ impl Run {
         self.unchecked_since = healths.iter().filter_map(|health| health.unchecked_since).min();
 
         let recorded_ids = record.map(|record| record.complete_ids(&self.ids)).unwrap_or_default();
-        let in_maintenance = maintenance::of(nodes, &healths, &is_foreign, &recorded_ids, self.monitor.status());
+        let in_maintenance =
+            maintenance::of(nodes, &healths, &answers_as_foreign, &recorded_ids, self.monitor.status());
 
         let mut observations = Vec::new();
         for (index, is_in_maintenance) in in_maintenance.into_iter().enumerate() {
@@ -155,7 +163,7 @@ impl Observer {
         }
     }
 
-    fn review(&mut self, nodes: &[Node], siblings: &[Sibling]) {
+    pub fn review(&mut self, nodes: &[Node], siblings: &[Sibling]) {
         let (reviewed, now) = (self.run.reviewed, clock::now());
         let others = Clocks::of_others(siblings, now);
         let has_jumped =
@@ -166,6 +174,7 @@ impl Observer {
                 siblings.iter().for_each(Sibling::outdate_account);
             }
             let before = std::mem::replace(&mut self.run, Run::new(nodes));
+            self.run.membership = before.membership;
             if let Some(record) = &mut self.record {
                 self.run.resume(record, nodes, now);
                 record.begin_run(nodes.iter().map(machine).collect(), now);
@@ -246,7 +255,7 @@ fn machine(node: &Node) -> (String, Machine) {
 #[cfg(test)]
 mod tests {
     use axum::http::Response;
-    use monitor::{Attempt, Fault, Key, Standing, Verdict};
+    use monitor::{Attempt, Fault, Standing, Verdict};
     use serde_json::json;
 
     use super::*;

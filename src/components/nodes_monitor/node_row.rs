@@ -148,7 +148,7 @@ pub fn NodeRow(
             {latency(&cells, status)}
             {checks(&cells, index)}
             {ages(&cells, status)}
-            {actions(&cells, index, is_preferred, foreign)}
+            {actions(&cells, index, is_preferred)}
         </li>
     }
 }
@@ -304,12 +304,7 @@ fn ages(cells: &Cells, status: Memo<NodeStatus>) -> impl IntoView + use<> {
     }
 }
 
-fn actions(
-    cells: &Cells,
-    index: Memo<usize>,
-    is_preferred: Memo<bool>,
-    foreign: Signal<bool>,
-) -> impl IntoView + use<> {
+fn actions(cells: &Cells, index: Memo<usize>, is_preferred: Memo<bool>) -> impl IntoView + use<> {
     let row = cells.row;
     let is_in_doubt = cells.is_in_doubt();
     let busy = Memo::new(move |_| row.busy.get() == Some(index.get()));
@@ -351,7 +346,7 @@ fn actions(
             <button
                 type="button"
                 class="btn btn-quiet node-service"
-                hidden=foreign
+                hidden=can_follow
                 disabled=is_in_doubt
                 data-testid=move || if is_out.get() { "node-maintenance-end" } else { "node-maintenance" }
                 aria-label=move || format!("{} – {}", service(), name())

@@ -205,22 +205,22 @@ fn three_addresses_of_one_node_are_counted_once() {
 
 /// Regression test: a dead member was named as down, as listed twice, and as a member that the list lacks.
 #[test]
-fn a_second_address_that_fails_loses_its_id_if_the_node_answers_and_the_list_lacks_a_member() {
-    let after = |dead: &[usize], unlisted: &[&str]| {
+fn a_second_address_that_has_failed_loses_its_id_on_request_if_its_node_answers() {
+    let after = |dead: &[usize]| {
         let mut world = named(&[(0, "ours"), (1, "ours"), (1, "ours")]);
-        world.command(|core, now| core.members_unlisted(unlisted.iter().map(|id| Arc::from(*id)).collect(), now));
         dead.iter().for_each(|node| world.kill(*node));
         world.advance(90_000);
+        world.command(|core, now| core.forget_failed_duplicates(now));
 
         let nodes = world.snapshot().nodes;
         let has_id = |node: &usize| nodes[*node].health.as_ref().is_some_and(|health| health.node_id.is_some());
         (Vec::from_iter((0..3).filter(has_id)), nodes[2].same_as)
     };
 
-    assert_eq!(after(&[2], &["2"]), (vec![0, 1], None));
-    assert_eq!(after(&[1], &["2"]), (vec![0, 2], None));
-    assert_eq!(after(&[2], &[]), (vec![0, 1, 2], Some(1)));
-    assert_eq!(after(&[1, 2], &["2"]), (vec![0, 1, 2], Some(1)));
+    assert_eq!(after(&[2]), (vec![0, 1], None));
+    assert_eq!(after(&[1]), (vec![0, 2], None));
+    assert_eq!(after(&[]), (vec![0, 1, 2], Some(1)));
+    assert_eq!(after(&[1, 2]), (vec![0, 1, 2], Some(1)));
 }
 
 #[test]

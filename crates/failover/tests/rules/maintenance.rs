@@ -118,6 +118,22 @@ fn a_node_that_has_never_told_its_id_is_not_taken_for_an_unlisted_member() {
 }
 
 #[test]
+fn an_address_that_a_node_of_another_cluster_has_left_may_be_that_of_the_member_in_maintenance() {
+    let named = |(id, cluster): (u64, &str)| {
+        Some(HealthReport { cluster_id: Some(cluster.into()), ..report(id, Role::Follower, 1, 0) })
+    };
+    let mut world = World::reporting([(0, "ours"), (1, "ours"), (9, "theirs")].map(named).to_vec(), 1);
+    world.advance(100);
+    list(&mut world, 0, &["2"], 5);
+    assert_eq!(all(&world), [None; 3]);
+
+    world.kill(2);
+    world.advance(90_000);
+    list(&mut world, 0, &["2"], 6);
+    assert_eq!(all(&world), [None, None, Some(OutOfService)]);
+}
+
+#[test]
 fn a_stopped_node_is_returning_until_it_is_usable_or_fails_a_new_check() {
     for was_restarted in [true, false] {
         let mut world = cluster();

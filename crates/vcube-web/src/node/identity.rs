@@ -2,7 +2,7 @@
 
 use monitor::{Listed, majority};
 
-use super::{Health, Node};
+use super::{Health, Node, Report};
 use crate::locked;
 
 /// Decides which cluster a gateway watches. In a page, the failover does, because it must not send the token to another.
@@ -23,7 +23,8 @@ impl Membership {
 
         let named = || healths.iter().map(|health| health.last_report.cluster_id.as_deref());
         let last: Vec<&str> = named().flatten().collect();
-        let ours = present.or(self.undisputed.as_deref()).or_else(|| named_by(majority(last.len()), &last));
+        let undisputed = self.undisputed.as_deref().filter(|id| last.contains(id));
+        let ours = present.or(undisputed).or_else(|| named_by(majority(last.len()), &last));
         named().map(|id| id.is_some() && id != ours).collect()
     }
 }
@@ -33,8 +34,8 @@ fn named_by<'a>(times: usize, ids: &[&'a str]) -> Option<&'a str> {
     ids.iter().copied().find(|id| ids.iter().filter(|other| *other == id).count() >= times)
 }
 
-/// Forgets the id of each node that is down, if another one answers with it. The two addresses may have been swapped, or a proxy
-/// may have fallen back from the one to the other.
+/// Forgets the id of each node that is down, if another one answers with it. While a member is missed that the list seems to
+/// lack, the two addresses may have been swapped.
 pub fn forget_moved_ids(nodes: &[Node]) {
     for node in nodes.iter().filter(|node| node.is_down()) {
         let known = node.health().last_report;
@@ -50,14 +51,23 @@ pub fn forget_moved_ids(nodes: &[Node]) {
 }
 
 impl Health {
+    /// Drops the last answer of a node that `is_foreign` if it is down, because the address may be that of a dead member. Returns
+    /// whether such a node still answers there.
+    pub fn forget_departed(&mut self, is_foreign: bool) -> bool {
+        let has_left = is_foreign && self.facts.is_up() == Some(false);
+        if has_left {
+            self.last_report = Report::default();
+        }
+        is_foreign && !has_left
+    }
+
     /// Returns by what its peers may know the node.
     pub fn listed(&self, is_foreign: bool) -> Listed<'_> {
         let (has_no_id, answers) = (self.last_report.id.is_none(), self.facts.has_passed());
-        let is_left_by_foreign_node = is_foreign && self.facts.is_up() == Some(false);
         Listed {
             id: self.last_report.id.as_deref().filter(|_| !is_foreign),
             address: None,
-            is_nameless: (has_no_id && !answers) || is_left_by_foreign_node,
+            is_nameless: has_no_id && !answers,
             is_anonymous: has_no_id && answers,
         }
     }
@@ -114,12 +124,15 @@ mod tests {
             nodes[1].hear(&[report(id, cluster), None, None]);
             nodes[2].hear(&[report(1, "ours")]);
 
-            let peers = json!([{ "nodeId": 1, "state": "correct" }, { "nodeId": 2, "state": "faulty" }]);
-            let view = Response::new(json!({ "nodeId": 0, "peers": peers }));
-            *locked(&nodes[0].view) = Some(View::new(Some(view), clock::now()));
-
             let mut observer = Observer::new(None);
-            observer.review_if_due(&nodes, &[]);
+            for _ in 0..2 {
+                for (node, id) in [(0, 0), (2, 1)] {
+                    let peers = json!([{ "nodeId": 1 - id, "state": "correct" }, { "nodeId": 2, "state": "faulty" }]);
+                    let view = Response::new(json!({ "nodeId": id, "peers": peers }));
+                    *locked(&nodes[node].view) = Some(View::new(Some(view), clock::now()));
+                }
+                observer.review(&nodes, &[]);
+            }
             assert_eq!(Vec::from_iter(observer.status().problems.iter().map(|problem| problem.key)), [Key::Absent(1)]);
             assert_eq!(observer.ids()[1], None);
         }
