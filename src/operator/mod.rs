@@ -31,7 +31,7 @@ pub mod interval;
 mod logbook;
 mod maintenance;
 pub mod matrix;
-pub mod records;
+mod records;
 pub mod reports;
 pub mod severity;
 pub mod storage;

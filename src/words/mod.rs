@@ -156,8 +156,8 @@ pub fn slower_than(node: &NodeSnapshot) -> Option<String> {
 }
 
 /// Describes what is special about a node's identity: it belongs to another cluster, is a duplicate of a listed node,
-/// or is a load balancer. The reason why a check has failed, or a node of this cluster is unhealthy, takes precedence. `None` when there is
-/// nothing to report.
+/// or is a load balancer. The reason why a check has failed, or a node of this cluster is unhealthy, takes precedence.
+/// `None` when there is nothing to report.
 pub fn identity_words(node: &NodeSnapshot) -> Option<String> {
     let text = monitor();
     if node.foreign && node.last_check_failure().is_none() {

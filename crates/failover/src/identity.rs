@@ -72,7 +72,7 @@ impl Identity {
         self.was_added_later = true;
     }
 
-    /// Records that the address has failed. Another node that answers there afterwards has replaced the last one, and shows no balancer.
+    /// Records that the address has failed. If another node answers there next, the address was changed, and is no balancer.
     pub fn forget_last_name(&mut self) {
         self.last_name = None;
     }

@@ -1,4 +1,5 @@
-//! Which cluster is the right one, and which of its members an address stands for. Its last answer may have been given in place of a dead node.
+//! Which cluster is the right one, and which of its members an address stands for. Its last answer may have been given
+//! in place of a dead node.
 
 use monitor::{Listed, majority};
 
@@ -8,7 +9,7 @@ use crate::locked;
 /// Decides which cluster a gateway watches. In a page, the failover does, because it must not send the token to another.
 #[derive(Default)]
 pub struct Membership {
-    /// The last cluster that has answered at most addresses, and no other at any.
+    /// The last cluster that has answered at a majority of the addresses, and no other at any.
     undisputed: Option<String>,
 }
 
