@@ -97,7 +97,7 @@ impl Records {
 
     /// Returns the latest page of each gateway that has answered the last request.
     fn current(&self) -> impl Iterator<Item = (&String, &Page)> {
-        self.0.iter().filter_map(|record| Some((&record.origin, record.replica.as_ref()?.current_page()?)))
+        self.0.iter().filter_map(|record| Some((&record.origin, record.current()?)))
     }
 
     /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
@@ -215,8 +215,13 @@ impl Record {
         }
     }
 
+    /// Returns the latest page, if the gateway has answered the last request.
+    fn current(&self) -> Option<&Page> {
+        self.replica.as_ref()?.current_page()
+    }
+
     fn storage(&self) -> Option<Storage> {
-        Some(self.replica.as_ref()?.current_page()?.storage)
+        Some(self.current()?.storage)
     }
 }
 

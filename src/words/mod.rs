@@ -155,12 +155,17 @@ pub fn slower_than(node: &NodeSnapshot) -> Option<String> {
     Some(monitor().slower_than.fill([&latency, &node_name(slower.than), &other]))
 }
 
+/// Returns whether a node of another cluster has passed the last check. Once it has left, the address may be that of a dead member.
+pub(crate) fn answers_as_foreign(node: &NodeSnapshot) -> bool {
+    node.foreign && node.last_check_failure().is_none()
+}
+
 /// Describes what is special about a node's identity: it belongs to another cluster, is a duplicate of a listed node,
 /// or is a load balancer. The reason why a check has failed, or a node of this cluster is unhealthy, takes precedence.
 /// `None` when there is nothing to report.
 pub fn identity_words(node: &NodeSnapshot) -> Option<String> {
     let text = monitor();
-    if node.foreign && node.last_check_failure().is_none() {
+    if answers_as_foreign(node) {
         let cluster = node.health.as_ref()?.cluster_id.as_deref()?;
         return Some(text.foreign.fill([cluster]));
     }

@@ -206,6 +206,9 @@ impl Failover {
         let is_failed_duplicate = |node: &Node| node.is_gone() && answering.contains(&node.physical_id());
         let failed: Vec<usize> =
             (0..self.nodes.len()).filter(|index| is_failed_duplicate(&self.nodes[*index])).collect();
+        if failed.is_empty() {
+            return;
+        }
 
         for index in failed {
             self.change_node(index, now, |node, _| node.reported.forget_id());

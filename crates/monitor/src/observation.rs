@@ -278,9 +278,14 @@ impl NodeFacts {
         self.check.is_some_and(|check| check.result.is_ok_and(|took| took >= SLOW_FROM))
     }
 
-    /// Adds what a gateway knows from the other nodes.
-    pub fn among_others(self, is_in_maintenance: bool, is_foreign: bool) -> Self {
-        Self { maintenance: is_in_maintenance.then_some(Maintenance::OutOfService), is_foreign, ..self }
+    /// Adds whether a gateway has found the node to be in maintenance.
+    pub fn in_maintenance(self, is_in_maintenance: bool) -> Self {
+        Self { maintenance: is_in_maintenance.then_some(Maintenance::OutOfService), ..self }
+    }
+
+    /// Adds whether it has last named another cluster than the gateway's.
+    pub const fn foreign(self, is_foreign: bool) -> Self {
+        Self { is_foreign, ..self }
     }
 
     /// Adds whether another gateway reaches the node.
@@ -323,8 +328,13 @@ impl NodeFacts {
     }
 
     /// Returns whether a node of another cluster has ceased to answer here. The address may be that of a dead member.
-    pub(crate) fn is_left_by_foreign_node(&self) -> bool {
+    pub fn is_left_by_foreign_node(&self) -> bool {
         self.is_foreign && self.is_up() == Some(false) && !self.has_passed()
+    }
+
+    /// Returns whether such a node still answers here.
+    pub fn answers_as_foreign(&self) -> bool {
+        self.is_foreign && !self.is_left_by_foreign_node()
     }
 
     /// Drops what was last answered at its address.

@@ -159,14 +159,17 @@ fn cause(best: &Incident, accounts: &[&Incident], current: &[&Incident]) -> Opti
         // Travellers may fail at one step first, and then at another.
         Kind::FailingBookings => accounts.iter().max_by_key(|one| one.span().end)?.cause.clone(),
         // A node has failed only some kind of requests if all gateways say so.
+        Kind::FailingCalls if !current.is_empty() => common_cause(current.iter()),
+        // While no record can be loaded, their last word stands.
         Kind::FailingCalls => {
-            // While no record can be loaded, their last word stands.
             let end = accounts.iter().map(|one| one.span().end).max()?;
-            let last = accounts.iter().filter(|one| current.is_empty() && end - one.span().end <= TOLERANCE_MS);
-            let mut causes = current.iter().chain(last).map(|one| &one.cause);
-            let first = causes.next()?;
-            first.clone().filter(|_| causes.all(|other| other == first))
+            common_cause(accounts.iter().filter(|one| end - one.span().end <= TOLERANCE_MS))
         }
         _ => best.cause.clone(),
     }
+}
+
+fn common_cause<'a>(mut accounts: impl Iterator<Item = &'a &'a Incident>) -> Option<String> {
+    let first = accounts.next()?;
+    first.cause.clone().filter(|_| accounts.all(|other| other.cause == first.cause))
 }

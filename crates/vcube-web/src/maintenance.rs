@@ -22,29 +22,18 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
 }
 
 /// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review, and
-/// the `recorded` ids include those that only an earlier process has heard. A node that `is_foreign` speaks of another cluster,
-/// whose ids may be the same.
-pub fn of(
-    nodes: &[Node],
-    healths: &[Health],
-    is_foreign: &[bool],
-    recorded: &[Option<String>],
-    status: &Status,
-) -> Vec<bool> {
+/// the `recorded` ids include those that only an earlier process has heard. A foreign node speaks of another cluster, whose ids may
+/// be the same.
+pub fn of(nodes: &[Node], healths: &[Health], recorded: &[Option<String>], status: &Status) -> Vec<bool> {
     let unlisted = status.is_checked().then(|| status.unlisted_ids.as_deref().unwrap_or_default());
-    let in_cluster = in_cluster(healths, is_foreign, recorded, unlisted);
+    let in_cluster = in_cluster(healths, recorded, unlisted);
     nodes.iter().zip(in_cluster).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
 /// `unlisted` are the ids of the members that the gateway may not list; `None` while the nodes have yet to name them.
-fn in_cluster(
-    nodes: &[Health],
-    is_foreign: &[bool],
-    recorded: &[Option<String>],
-    unlisted: Option<&[String]>,
-) -> Vec<bool> {
-    let is_member = |index: usize| is_foreign.get(index) != Some(&true);
-    let members = || (0..nodes.len()).filter(|index| is_member(*index)).map(|index| &nodes[index]);
+fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[String]>) -> Vec<bool> {
+    let is_member = |node: &Health| !node.facts.answers_as_foreign();
+    let members = || nodes.iter().filter(|node| is_member(node));
 
     // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
     // one that was heard last.
@@ -80,7 +69,7 @@ fn in_cluster(
     nodes
         .iter()
         .enumerate()
-        .map(|(index, node)| is_member(index) && (is_listed(index, node) || is_marked(node)))
+        .map(|(index, node)| is_member(node) && (is_listed(index, node) || is_marked(node)))
         .collect()
 }
 
@@ -91,7 +80,7 @@ mod tests {
     use super::*;
 
     fn in_cluster(nodes: &[Health]) -> Vec<bool> {
-        super::in_cluster(nodes, &[], &[], Some(&[]))
+        super::in_cluster(nodes, &[], Some(&[]))
     }
 
     fn up(id: impl Into<Value>, listed: Value) -> Health {
@@ -133,8 +122,9 @@ mod tests {
         for (ours, theirs, expected) in
             [(json!([]), json!([1]), [false; 3]), (json!([1]), json!([]), [false, true, false])]
         {
-            let nodes = [up(0, ours), stopped(1, json!([])), up(1, theirs)];
-            assert_eq!(super::in_cluster(&nodes, &[false, false, true], &[], Some(&[])), expected);
+            let mut nodes = [up(0, ours), stopped(1, json!([])), up(1, theirs)];
+            nodes[2].facts = nodes[2].facts.foreign(true);
+            assert_eq!(in_cluster(&nodes), expected);
         }
     }
 
@@ -164,9 +154,9 @@ mod tests {
     fn a_node_that_was_never_seen_is_not_taken_for_an_unlisted_member() {
         let nodes = [up(0, json!([4])), never_seen()];
 
-        assert_eq!(super::in_cluster(&nodes, &[], &[], None), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, &[], &[], Some(&["4".into()])), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, &[], &[], Some(&["3".into()])), [false, true]);
+        assert_eq!(super::in_cluster(&nodes, &[], None), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, &[], Some(&["4".into()])), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, &[], Some(&["3".into()])), [false, true]);
     }
 
     /// Regression test: after a restart of the gateway, a node in maintenance was recorded as down beside a dead one.
@@ -186,7 +176,7 @@ mod tests {
     #[test]
     fn an_id_that_the_record_has_for_two_silent_nodes_puts_neither_into_maintenance() {
         let nodes = [up(0, json!([1])), Health::after(&[None]), Health::after(&[None])];
-        let by_record = |ids: [&str; 3]| super::in_cluster(&nodes, &[], &ids.map(|id| Some(id.to_owned())), Some(&[]));
+        let by_record = |ids: [&str; 3]| super::in_cluster(&nodes, &ids.map(|id| Some(id.to_owned())), Some(&[]));
         assert_eq!([by_record(["0", "1", "2"]), by_record(["0", "1", "1"])], [[false, true, false], [false; 3]]);
     }
 }

@@ -64,7 +64,7 @@ impl Observer {
                     took: Duration::from_millis(node.took_ms),
                     reply,
                 });
-                let facts = facts.among_others(node.is_in_maintenance, node.is_foreign);
+                let facts = facts.in_maintenance(node.is_in_maintenance).foreign(node.is_foreign);
                 observations.push(Observation::Node(position, facts.reached_elsewhere(node.is_reached_elsewhere)));
             }
             self.monitor.handle(observations, self.now);

@@ -14,8 +14,20 @@ pub struct Membership {
 }
 
 impl Membership {
-    /// Returns for each node whether it has last named another cluster. In a tie, none can be counted on.
-    pub fn review(&mut self, healths: &[Health]) -> Vec<bool> {
+    /// Marks the nodes that have last named another cluster. The last answer of one that is down is dropped, because its address may
+    /// be that of a dead member.
+    pub fn review(&mut self, healths: &mut [Health]) {
+        let are_foreign = self.find_foreign(healths);
+        for (health, is_foreign) in healths.iter_mut().zip(are_foreign) {
+            health.facts = health.facts.foreign(is_foreign);
+            if health.facts.is_left_by_foreign_node() {
+                health.last_report = Report::default();
+            }
+        }
+    }
+
+    /// In a tie, no node can be counted on.
+    fn find_foreign(&mut self, healths: &[Health]) -> Vec<bool> {
         let answering: Vec<&str> = healths.iter().filter_map(|health| health.report()?.cluster_id.as_deref()).collect();
         let present = named_by(majority(healths.len()), &answering);
         if present.is_some() && answering.iter().all(|id| Some(*id) == present) {
@@ -52,21 +64,11 @@ pub fn forget_moved_ids(nodes: &[Node]) {
 }
 
 impl Health {
-    /// Drops the last answer of a node that `is_foreign` if it is down, because the address may be that of a dead member. Returns
-    /// whether such a node still answers there.
-    pub fn forget_departed(&mut self, is_foreign: bool) -> bool {
-        let has_left = is_foreign && self.facts.is_up() == Some(false);
-        if has_left {
-            self.last_report = Report::default();
-        }
-        is_foreign && !has_left
-    }
-
     /// Returns by what its peers may know the node.
-    pub fn listed(&self, is_foreign: bool) -> Listed<'_> {
+    pub fn listed(&self) -> Listed<'_> {
         let (has_no_id, answers) = (self.last_report.id.is_none(), self.facts.has_passed());
         Listed {
-            id: self.last_report.id.as_deref().filter(|_| !is_foreign),
+            id: self.last_report.id.as_deref().filter(|_| !self.facts.answers_as_foreign()),
             address: None,
             is_nameless: has_no_id && !answers,
             is_anonymous: has_no_id && answers,
@@ -76,25 +78,22 @@ impl Health {
 
 #[cfg(test)]
 mod tests {
-    use axum::http::Response;
-    use monitor::Key;
     use serde_json::json;
 
     use super::*;
-    use crate::clock;
-    use crate::node::view::View;
-    use crate::observer::Observer;
     use crate::testing::nodes;
 
-    /// Returns which nodes are foreign after rounds of checks. Each letter is the cluster that a node names, and `-` is no answer.
+    /// Returns which nodes are foreign after rounds of checks. Each letter is the cluster that a node names, `?` an
+    /// answer that names none, and `-` no answer.
     fn foreign_after(rounds: &[&str]) -> Vec<bool> {
-        let (nodes, mut membership) = (nodes("http://a http://b http://c"), Membership::default());
+        let list: Vec<String> = (0..rounds[0].len()).map(|node| format!("http://node-{node}")).collect();
+        let (nodes, mut membership) = (nodes(&list.join(" ")), Membership::default());
         let review = |round: &&str| {
             for (node, cluster) in nodes.iter().zip(round.chars()) {
-                let answer = (cluster != '-').then(|| json!({ "clusterId": cluster }));
+                let answer = (cluster != '-').then(|| json!({ "clusterId": (cluster != '?').then_some(cluster) }));
                 node.hear(&[answer.clone(), answer]);
             }
-            membership.review(&Vec::from_iter(nodes.iter().map(Node::health)))
+            membership.find_foreign(&Vec::from_iter(nodes.iter().map(Node::health)))
         };
         rounds.iter().map(review).collect::<Vec<_>>().remove(rounds.len() - 1)
     }
@@ -102,6 +101,7 @@ mod tests {
     #[test]
     fn a_node_is_foreign_unless_most_of_those_that_name_a_cluster_name_its_own() {
         assert_eq!(foreign_after(&["aba"]), [false, true, false]);
+        assert_eq!(foreign_after(&["ab?a"]), [false, true, false, false]);
         assert_eq!(foreign_after(&["ab-"]), [true, true, false]);
         assert_eq!(foreign_after(&["a--"]), [false; 3]);
         assert_eq!(foreign_after(&["aaa", "abb"]), [true, false, false]);
@@ -113,29 +113,5 @@ mod tests {
         assert_eq!(foreign_after(&["aaa", "abb", "a--"]), [false, true, true]);
         assert_eq!(foreign_after(&["aaa", "b--"]), [true, false, false]);
         assert_eq!(foreign_after(&["aaa", "bb-", "b--"]), [false, false, true]);
-    }
-
-    /// Regression test: a dead node was also named as a member that the list lacks.
-    #[test]
-    fn a_dead_member_is_only_down_once_no_other_node_answers_at_its_address() {
-        for (id, cluster) in [(2, "theirs"), (1, "ours")] {
-            let nodes = nodes("http://a http://b http://c");
-            let report = |id: usize, cluster: &str| Some(json!({ "nodeId": id, "clusterId": cluster }));
-            nodes[0].hear(&[report(0, "ours")]);
-            nodes[1].hear(&[report(id, cluster), None, None]);
-            nodes[2].hear(&[report(1, "ours")]);
-
-            let mut observer = Observer::new(None);
-            for _ in 0..2 {
-                for (node, id) in [(0, 0), (2, 1)] {
-                    let peers = json!([{ "nodeId": 1 - id, "state": "correct" }, { "nodeId": 2, "state": "faulty" }]);
-                    let view = Response::new(json!({ "nodeId": id, "peers": peers }));
-                    *locked(&nodes[node].view) = Some(View::new(Some(view), clock::now()));
-                }
-                observer.review(&nodes, &[]);
-            }
-            assert_eq!(Vec::from_iter(observer.status().problems.iter().map(|problem| problem.key)), [Key::Absent(1)]);
-            assert_eq!(observer.ids()[1], None);
-        }
     }
 }

@@ -321,7 +321,7 @@ mod tests {
             let reply = Reply::Report(PeerReport { size: 2, tests, ..PeerReport::default() });
             let observations = [
                 Observation::Node(0, facts[0]),
-                Observation::Node(1, facts[1].among_others(is_in_maintenance, false)),
+                Observation::Node(1, facts[1].in_maintenance(is_in_maintenance)),
                 Observation::Asked { node: 0, took: Duration::ZERO, reply },
             ];
             monitor.handle(observations, now);
