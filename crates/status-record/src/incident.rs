@@ -153,6 +153,8 @@ pub struct Incident {
 
     /// Nobody has seen it begin, so it may have begun earlier.
     pub is_beginning_unseen: bool,
+    /// It was open when the record of its gateway was last loaded, and ends there only because no other record has it.
+    pub may_go_on: bool,
     /// Since when it was seen without a gap, if it was there already when somebody began to watch.
     pub found_at: Option<u64>,
     /// Its gateway's clock was in doubt, so it may have happened at another time.

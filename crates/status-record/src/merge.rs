@@ -126,6 +126,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
         ended,
         end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
+        may_go_on: accounts.iter().any(|one| one.may_go_on && one.ended == ended),
         found_at: watched_again.filter(|at| *at < span.end),
         is_time_uncertain: is_time_uncertain(&span, accounts),
         failed_attempts: failed().flatten().fold(0, u32::saturating_add),

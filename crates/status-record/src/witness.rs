@@ -270,6 +270,7 @@ fn align(incidents: &mut [Incident], shift_ms: i64) {
 fn cut_to(incidents: &mut Vec<Incident>, known: Range<u64>) {
     incidents.retain(|one| one.span().end >= known.start);
     for incident in incidents {
+        incident.may_go_on = incident.is_open();
         incident.ended.get_or_insert(known.end);
         if incident.kind == Kind::Watched {
             incident.began = incident.began.max(known.start);

@@ -131,6 +131,20 @@ fn neither_a_lost_gateway_nor_one_that_is_starting_contradicts_the_others() {
     assert_eq!(facts(&all), [(Down, 600, NOW)]);
 }
 
+/// Regression test: bookings "were failing for 21 s" while they still failed at a gateway whose record was forbidden.
+#[test]
+fn what_only_a_lost_record_had_open_may_go_on_unless_another_gateway_has_seen_its_end() {
+    let open = [(FailingBookings, 400, NOW), (FailingCalls, 400, NOW), (Down, 400, NOW), (Watched, 1, NOW)];
+    let mut lost = Replica::default();
+    load(&mut lost, page(&[&[(Lagging, 100, 200)], &open[..]].concat(), 0), 500, 0);
+    lost.lose();
+
+    let all = history(&[&lost, &gateway(&[(Down, 400, 600), (Watched, 1, NOW)])]).incidents;
+    let undecided: Vec<Fact> = all.iter().filter(|one| one.may_go_on).map(fact).collect();
+    assert_eq!((all.len(), undecided), (4, vec![(FailingBookings, 400, 500), (FailingCalls, 400, 500)]));
+    assert!(history(&[&lost]).incidents.iter().all(|one| !one.may_go_on), "without any record, they stay open");
+}
+
 /// Regression test: a gateway that had got another address for a node erased that node's outage.
 #[test]
 fn a_gateway_refutes_only_a_node_that_it_has_watched() {
