@@ -351,8 +351,8 @@ mod tests {
     fn the_device_is_blamed_only_when_the_browser_says_that_it_is_offline() {
         let (situation, offline) = (with(News::Offline), Circumstances { offline: true, ..Circumstances::default() });
         for (lang, blame, either) in [
-            (Lang::En, ["offline", "this device"], "server is down, or your connection"),
-            (Lang::Fr, ["hors ligne", "cet appareil"], "est arrêté, ou votre connexion"),
+            (Lang::En, ["offline", "this device"], "do not answer this page, or your connection"),
+            (Lang::Fr, ["hors ligne", "cet appareil"], "ne répondent pas à cette page, ou votre connexion"),
         ] {
             let words = told(lang, &situation, &Circumstances::default()).to_lowercase();
             assert!(words.contains(either) && !blame.iter().any(|blame| words.contains(blame)), "{words}");
