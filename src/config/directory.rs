@@ -106,6 +106,11 @@ impl Directory {
         self.topology.gateways().iter().filter(|origin| !self.blocked.contains(origin)).cloned().collect()
     }
 
+    /// Returns the origins of the others.
+    pub fn blocked_gateways(&self) -> Vec<String> {
+        self.topology.gateways().iter().filter(|origin| self.blocked.contains(origin)).cloned().collect()
+    }
+
     /// Records that the page may not connect to `origin`. Returns whether that is new.
     pub fn block(&mut self, origin: &str) -> bool {
         let is_new = !self.blocked.iter().any(|known| known == origin);

@@ -53,6 +53,11 @@ pub(crate) fn gateways() -> Vec<String> {
     with(Directory::gateways)
 }
 
+/// Returns the origins of those that this page may use only after a reload.
+pub(crate) fn blocked_gateways() -> Vec<String> {
+    with(Directory::blocked_gateways)
+}
+
 /// Returns the ids of the nodes in `config.json`, in its order, if they have the addresses that `vcube-web` gives its nodes.
 pub(crate) fn behind_gateway() -> Vec<String> {
     let id = |(position, machine): (usize, &Machine)| {

@@ -146,6 +146,18 @@ texts! {
         records_advice =
             "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur, sans cache.",
             "This page would not see bookings fail. Check that /status.json reaches this browser, and is not cached.";
+        gateways_blocked: Counted<1> =
+            Counted { one: t("Cette page ne voit pas la nouvelle passerelle {0}."), many: t("Cette page ne voit pas les nouvelles passerelles {0}.") },
+            Counted { one: t("This page does not see the new gateway {0}."), many: t("This page does not see the new gateways {0}.") };
+        reload_advice =
+            "Rechargez-la pour savoir si les réservations y aboutissent.",
+            "Reload it to see whether bookings succeed there.";
+        troubled_elsewhere: Counted<1> =
+            Counted { one: t("Un problème concerne {0}, absent de la liste de ce navigateur."), many: t("Des problèmes concernent {0}, absents de la liste de ce navigateur.") },
+            Counted { one: t("A problem concerns {0}, which this browser’s list lacks."), many: t("Problems concern {0}, which this browser’s list lacks.") };
+        site_list_advice =
+            "Pour savoir quoi faire, choisissez «\u{a0}Rétablir les valeurs du site\u{a0}» dans les réglages.",
+            "To see what to do, select “Restore site values” in the settings.";
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is out of order");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was out of order");
 

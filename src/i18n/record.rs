@@ -37,6 +37,7 @@ texts! {
         only_here = "vu par ce navigateur seulement", "seen only by this browser";
         time_uncertain = "heure incertaine\u{a0}: l’horloge d’une passerelle était fausse", "time uncertain: a gateway’s clock was wrong";
         end_unseen = "sa fin n’a pas été vue", "its end was not seen";
+        may_go_on = "peut-être pas terminé\u{a0}: son historique est inaccessible", "may not be over: its record cannot be loaded";
         own_note = "Note (dans ce navigateur)", "Note (in this browser only)";
 
         loading = "Chargement de l’historique…", "Loading the history…";
@@ -69,6 +70,13 @@ texts! {
         unwritable: Template<1> =
             t("L’historique de {0} ne peut pas être enregistré. Le journal de la passerelle indique pourquoi."),
             t("The record of {0} cannot be saved. The gateway’s log says why.");
+        /// Value of these two: a duration.
+        clock_ahead: Template<1> =
+            t("Les heures sont celles du serveur, qui avance de {0} sur cet appareil. Vérifiez les deux horloges."),
+            t("Times are by the server’s clock, which is {0} ahead of this device’s. Check both clocks.");
+        clock_behind: Template<1> =
+            t("Les heures sont celles du serveur, qui retarde de {0} sur cet appareil. Vérifiez les deux horloges."),
+            t("Times are by the server’s clock, which is {0} behind this device’s. Check both clocks.");
 
         availability = "Disponibilité", "Availability";
         bookings = "Réservations", "Bookings";

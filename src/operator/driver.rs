@@ -357,11 +357,13 @@ impl Driver {
         let dissenting = self.operator.gateways.read().with_other_nodes.clone();
         let (shared, sources) = records.merge(&dissenting);
         let api = self.operator.api;
-        let observations =
-            shared.observations(&self.operator.ids(), sources.last_booking_ms, browser_ms(api), api.now());
+        let ids = self.operator.ids();
+        let observations = shared.observations(&ids, sources.last_booking_ms, browser_ms(api), api.now());
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
+            blocked: topology::blocked_gateways(),
+            troubled_elsewhere: gateways::troubled_elsewhere(&shared, &topology::behind_gateway(), &ids),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()
         };

@@ -7,7 +7,7 @@ use std::time::Duration;
 use leptos::prelude::location;
 use monitor::Status;
 use serde_json::Value;
-use status_record::Incident;
+use status_record::{History, Incident, Kind};
 
 use super::records::ANSWER_WITHIN;
 use super::severity::Severity;
@@ -19,7 +19,7 @@ use crate::config::topology;
 /// A check ends within this time after its response has begun.
 const RESPONSE_TAKES: Duration = Duration::from_millis(500);
 
-/// The origins of the gateways that are amiss.
+/// The origins of the gateways that are amiss, and what only the gateways know.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct GatewayTrouble {
     /// The page's gateway has been asked about the others.
@@ -33,6 +33,10 @@ pub(crate) struct GatewayTrouble {
     pub are_records_unreadable: bool,
     /// They have given their records before, and now answer with something else.
     pub withholding: Vec<String>,
+    /// They were added after the page had opened, whose security policy keeps it from connecting to them.
+    pub blocked: Vec<String>,
+    /// The ids of the nodes that they have an open incident of, and that this browser's own list lacks.
+    pub troubled_elsewhere: Vec<String>,
     /// Bookings have stopped at this one alone, and nobody books at the others.
     pub stopped: Option<String>,
 }
@@ -90,6 +94,14 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
         }
     }
     trouble
+}
+
+/// Returns the nodes of the `site` that have an open problem in the `history`, and are not `listed` in this browser. Its monitor knows
+/// nothing about them.
+pub(super) fn troubled_elsewhere(history: &History, site: &[String], listed: &[String]) -> Vec<String> {
+    let problems = || history.open().filter(|one| one.kind != Kind::Maintenance && !one.kind.is_of_cluster());
+    let is_troubled = |id: &&String| !listed.contains(id) && problems().any(|one| one.subject.contains(id));
+    site.iter().filter(is_troubled).cloned().collect()
 }
 
 /// Returns whether the last `checks` of all nodes have failed, and not at a gateway. One has last responded as itself at the
@@ -229,6 +241,22 @@ mod tests {
 
         losses.follow(&trouble, &with_dead(3, &[0, 1, 2]), at(3_000));
         assert_eq!(losses.since, []);
+    }
+
+    /// Regression test: "Everything is working" stood above "/node/2 fails bookings".
+    #[test]
+    fn a_problem_of_a_node_of_the_site_that_this_browser_does_not_list_is_a_trouble() {
+        let ids = |ids: &str| Vec::from_iter(ids.chars().map(String::from));
+        let open = |kind, nodes| Incident::new(kind, ids(nodes), 0);
+        let incidents = vec![
+            open(Kind::LinkCut, "ab"),
+            open(Kind::Down, "c"),
+            open(Kind::Maintenance, "d"),
+            Incident { ended: Some(1), ..open(Kind::Slow, "e") },
+            open(Kind::Slow, "z"),
+        ];
+        let history = History { incidents, ..History::default() };
+        assert_eq!(troubled_elsewhere(&history, &ids("abcde"), &ids("a")), ["b", "c"]);
     }
 
     /// Regression test: "This site cannot be reached" stood while its gateway said that the nodes were dead.

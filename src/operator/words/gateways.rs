@@ -2,7 +2,7 @@
 
 use monitor::Status;
 
-use super::{gateways_lost, hosts};
+use super::{gateways_lost, hosts, machine_name};
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::record::record;
 use crate::i18n::situation::situation;
@@ -25,10 +25,17 @@ impl GatewayTrouble {
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
+            say(text.gateways_blocked, &self.blocked),
+            self.problems_elsewhere(),
         ];
 
         let sentence = sentences.into_iter().flatten().collect::<Vec<_>>().join(" ");
         (!sentence.is_empty() && nodes != Severity::Offline).then_some(sentence)
+    }
+
+    fn problems_elsewhere(&self) -> Option<String> {
+        let names: Vec<String> = self.troubled_elsewhere.iter().map(|id| machine_name(id)).collect();
+        (!names.is_empty()).then(|| maintenance().troubled_elsewhere.of(names.len()).fill([&names.join(", ")]))
     }
 
     /// Returns what to do about them.
@@ -39,20 +46,24 @@ impl GatewayTrouble {
             situation().gateway_advice
         } else if !self.without_nodes.is_empty() {
             maintenance().no_node_advice
-        } else {
+        } else if !self.blocked.is_empty() {
+            maintenance().reload_advice
+        } else if self.lacks_record() {
             maintenance().records_advice
+        } else {
+            maintenance().site_list_advice
         }
     }
 
     /// Returns whether bookings may fail at a gateway without this page hearing of it.
     pub fn lacks_record(&self) -> bool {
-        self.are_records_unreadable || !self.withholding.is_empty()
+        self.are_records_unreadable || !self.withholding.is_empty() || !self.blocked.is_empty()
     }
 
     /// Returns whether they are all that is wrong.
     pub fn is_the_only_trouble(&self, status: &Status) -> bool {
-        let are_all_well = self.lost.is_empty() && self.without_nodes.is_empty() && self.with_other_nodes.is_empty();
-        (!are_all_well || self.lacks_record()) && Severity::of(status) == Severity::Ok
+        let lists = [&self.lost, &self.without_nodes, &self.with_other_nodes, &self.troubled_elsewhere];
+        (lists.iter().any(|list| !list.is_empty()) || self.lacks_record()) && Severity::of(status) == Severity::Ok
     }
 
     /// Returns how grave the situation of nodes and gateways together is.
@@ -77,7 +88,7 @@ mod tests {
             with_other_nodes: vec!["https://d".into()],
             are_records_unreadable: true,
             withholding: vec!["https://e".into()],
-            stopped: None,
+            ..GatewayTrouble::default()
         }
     }
 
@@ -88,6 +99,26 @@ mod tests {
         let sentence = english(|| trouble.sentence(&well(3)).unwrap_or_default());
         assert_eq!(sentence, "The record of gateway b cannot be loaded.");
         assert!(trouble.is_the_only_trouble(&well(3)));
+    }
+
+    /// Regression test: the page said that everything was working, while all bookings failed at a new gateway.
+    #[test]
+    fn a_gateway_or_a_troubled_node_that_this_page_cannot_see_is_named_with_the_way_to_see_it() {
+        let blocked = GatewayTrouble { blocked: vec!["https://b".into()], ..GatewayTrouble::default() };
+        let omitted = GatewayTrouble { troubled_elsewhere: vec!["/node/2".into()], ..GatewayTrouble::default() };
+        assert!(blocked.is_the_only_trouble(&well(3)) && omitted.is_the_only_trouble(&well(2)));
+
+        let words = |trouble: GatewayTrouble| {
+            english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice()))
+        };
+        assert_eq!(
+            [blocked, omitted].map(words),
+            [
+                "This page does not see the new gateway b. Reload it to see whether bookings succeed there.",
+                "A problem concerns /node/2, which this browser’s list lacks. \
+                 To see what to do, select “Restore site values” in the settings."
+            ]
+        );
     }
 
     #[test]

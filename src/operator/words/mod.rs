@@ -9,6 +9,7 @@ pub mod node;
 pub mod summary;
 
 use crate::api_service::failover::NodeState;
+use crate::config::topology;
 use crate::i18n::problems::problems;
 use crate::i18n::situation::situation as texts;
 use crate::i18n::status::status;
@@ -50,6 +51,14 @@ pub fn with_article_of_one(node: &str) -> String {
     match lang() {
         Lang::En => node.to_owned(),
         Lang::Fr => format!("le {node}"),
+    }
+}
+
+/// Returns the name of a machine that may not be in the list, with its article, or else its address.
+pub(crate) fn machine_name(id: &str) -> String {
+    match topology::name_of(id) {
+        Some(name) => with_article_of_one(&status().node.fill([&name])),
+        None => topology::describe(id),
     }
 }
 

@@ -6,17 +6,15 @@ use monitor::{Failing, Read};
 use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source};
 
 use crate::api_service::failover::Duration;
-use crate::config::topology;
 use crate::i18n::chart::chart;
 use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::problems::problems;
 use crate::i18n::record::record;
-use crate::i18n::status::status;
 use crate::operator::storage::is_episode;
 use crate::operator::words::incident::{lasted, matter, what_failed};
 use crate::operator::words::summary::what_fails;
-use crate::operator::words::{hosts, with_article, with_article_of_one};
+use crate::operator::words::{hosts, machine_name, with_article};
 use crate::words::{duration, reason_of_word};
 
 /// Returns the positions in the list of the affected nodes that are still in it, as "0,2".
@@ -32,11 +30,7 @@ fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
         return with_article(&known);
     }
 
-    let name = |id: &String| match topology::name_of(id) {
-        Some(name) => with_article_of_one(&status().node.fill([&name])),
-        None => topology::describe(id),
-    };
-    incident.subject.iter().map(name).collect::<Vec<_>>().join(", ")
+    incident.subject.iter().map(|id| machine_name(id)).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns what is or was the matter.
@@ -132,6 +126,9 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
         let is_unseen = end == End::Unseen && (is_shared || is_episode(incident.kind));
         facts.push((if is_unseen { record().end_unseen } else { text.how_it_ended(end) }).to_owned());
     }
+    if incident.may_go_on {
+        facts.push(record().may_go_on.to_owned());
+    }
     if incident.is_time_uncertain {
         facts.push(record().time_uncertain.to_owned());
     }
@@ -141,11 +138,11 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     facts.join(" · ")
 }
 
-/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning, an upper one if nobody saw its
-/// end, and no bound if nobody saw either.
+/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning or it may go on, an upper one if it
+/// was found to be over, and no bound if both hold.
 pub fn length(incident: &Incident, now_ms: u64) -> String {
     let ms = incident.lasted_ms(now_ms);
-    match (incident.is_beginning_unseen, incident.end == Some(End::Unseen)) {
+    match (incident.is_beginning_unseen || incident.may_go_on, incident.end == Some(End::Unseen)) {
         (false, true) => maintenance().at_most.fill([&lasted(ms.saturating_add(999), true)]),
         (true, false) => problems().or_more.fill([&lasted(ms, true)]),
         _ => lasted(ms, incident.is_open()),
@@ -155,6 +152,7 @@ pub fn length(incident: &Incident, now_ms: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::topology;
     use crate::i18n::{Lang, speaking};
     use crate::operator::examples::english;
 
@@ -286,6 +284,13 @@ mod tests {
         let ended = Incident { is_beginning_unseen: true, ..incident(Kind::Down, &["a"], 1_000, Some(3_900)) };
         let all = [Incident { end: Some(End::Unseen), ..ended.clone() }, open(ended.clone()), ended];
         assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["3 s", "8 s or more", "2 s or more"]);
+    }
+
+    #[test]
+    fn an_incident_of_a_record_that_is_lost_says_that_it_may_go_on() {
+        let cut = Incident { may_go_on: true, ..incident(Kind::FailingBookings, &[], 1_000, Some(3_900)) };
+        assert_eq!(english(|| length(&cut, 9_900)), "2 s or more");
+        assert_eq!(english(|| facts(&cut, false)), "may not be over: its record cannot be loaded");
     }
 
     #[test]

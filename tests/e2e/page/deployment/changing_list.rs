@@ -254,7 +254,8 @@ async fn a_gateway_that_the_policy_of_the_page_forbids_is_not_called_lost_and_a_
     come_back(&browser).await;
     browser.click("[data-testid=nodes-refresh]").await;
     browser.wait_for_text("[data-testid=notice]", "This site has a new server").await;
-    browser.wait_for_element(&format!("{SITUATION}[data-kind=ok]")).await;
+    browser.wait_for_text(SITUATION, "This page does not see the new gateway").await;
+    assert_eq!(browser.evaluate("document.body.textContent.includes('cannot be reached')").await, false);
 }
 
 #[tokio::test]
