@@ -25,7 +25,7 @@ texts! {
             t("Ce site et ses nœuds sont injoignables depuis {0}"),
             t("This site and its nodes have been unreachable since {0}");
         local_fault_text =
-            "Les serveurs de ce site ne répondent pas à cette page, ou votre connexion est coupée. La page se remplit dès que l’un ou l’autre revient.",
+            "Les serveurs de ce site ne répondent pas à cette page, ou votre connexion est coupée. La page se remplit dès que la liaison est rétablie.",
             "This site’s servers do not answer this page, or your connection is down. The page fills itself as soon as they are back.";
         required_title: Template<1> = t("{0} imposé"), t("{0} is pinned");
         required_text: Template<1> =

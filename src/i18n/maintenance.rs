@@ -156,8 +156,8 @@ texts! {
             Counted { one: t("Un problème concerne {0}, absent de la liste de ce navigateur."), many: t("Des problèmes concernent {0}, absents de la liste de ce navigateur.") },
             Counted { one: t("A problem concerns {0}, which this browser’s list lacks."), many: t("Problems concern {0}, which this browser’s list lacks.") };
         site_list_advice =
-            "Pour savoir quoi faire, choisissez «\u{a0}Rétablir les valeurs du site\u{a0}» dans les réglages.",
-            "To see what to do, select “Restore site values” in the settings.";
+            "Pour savoir quoi faire, complétez la liste dans les réglages.",
+            "To see what to do, complete the list in the settings.";
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is out of order");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was out of order");
 

@@ -199,10 +199,8 @@ impl Driver {
             alerts.send(api, notifier, monitor.status(), watches.get());
         }
 
-        let lost = api.client().unreachable_gateways();
-        if self.operator.gateways.read().lost != lost {
-            self.operator.gateways.write().lost = lost;
-        }
+        let (lost, blocked) = (api.client().unreachable_gateways(), topology::blocked_gateways());
+        publish(self.operator.gateways, GatewayTrouble { lost, blocked, ..self.operator.gateways.get() });
     }
 
     fn sight(self) -> Sight {
@@ -362,8 +360,7 @@ impl Driver {
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
-            blocked: topology::blocked_gateways(),
-            troubled_elsewhere: gateways::troubled_elsewhere(&shared, &topology::behind_gateway(), &ids),
+            troubled_elsewhere: shared.troubled_beside(&ids, &topology::behind_gateway(), browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()
         };

@@ -7,7 +7,7 @@ use std::time::Duration;
 use leptos::prelude::location;
 use monitor::Status;
 use serde_json::Value;
-use status_record::{History, Incident, Kind};
+use status_record::Incident;
 
 use super::records::ANSWER_WITHIN;
 use super::severity::Severity;
@@ -94,14 +94,6 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
         }
     }
     trouble
-}
-
-/// Returns the nodes of the `site` that have an open problem in the `history`, and are not `listed` in this browser. Its monitor knows
-/// nothing about them.
-pub(super) fn troubled_elsewhere(history: &History, site: &[String], listed: &[String]) -> Vec<String> {
-    let problems = || history.open().filter(|one| one.kind != Kind::Maintenance && !one.kind.is_of_cluster());
-    let is_troubled = |id: &&String| !listed.contains(id) && problems().any(|one| one.subject.contains(id));
-    site.iter().filter(is_troubled).cloned().collect()
 }
 
 /// Returns whether the last `checks` of all nodes have failed, and not at a gateway. One has last responded as itself at the
@@ -241,22 +233,6 @@ mod tests {
 
         losses.follow(&trouble, &with_dead(3, &[0, 1, 2]), at(3_000));
         assert_eq!(losses.since, []);
-    }
-
-    /// Regression test: "Everything is working" stood above "/node/2 fails bookings".
-    #[test]
-    fn a_problem_of_a_node_of_the_site_that_this_browser_does_not_list_is_a_trouble() {
-        let ids = |ids: &str| Vec::from_iter(ids.chars().map(String::from));
-        let open = |kind, nodes| Incident::new(kind, ids(nodes), 0);
-        let incidents = vec![
-            open(Kind::LinkCut, "ab"),
-            open(Kind::Down, "c"),
-            open(Kind::Maintenance, "d"),
-            Incident { ended: Some(1), ..open(Kind::Slow, "e") },
-            open(Kind::Slow, "z"),
-        ];
-        let history = History { incidents, ..History::default() };
-        assert_eq!(troubled_elsewhere(&history, &ids("abcde"), &ids("a")), ["b", "c"]);
     }
 
     /// Regression test: "This site cannot be reached" stood while its gateway said that the nodes were dead.

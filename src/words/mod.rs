@@ -156,7 +156,7 @@ pub fn slower_than(node: &NodeSnapshot) -> Option<String> {
 }
 
 /// Returns whether a node of another cluster has passed the last check. Once it has left, the address may be that of a dead member.
-pub(crate) fn answers_as_foreign(node: &NodeSnapshot) -> bool {
+pub(crate) fn has_passed_as_foreign(node: &NodeSnapshot) -> bool {
     node.foreign && node.last_check_failure().is_none()
 }
 
@@ -165,7 +165,7 @@ pub(crate) fn answers_as_foreign(node: &NodeSnapshot) -> bool {
 /// `None` when there is nothing to report.
 pub fn identity_words(node: &NodeSnapshot) -> Option<String> {
     let text = monitor();
-    if answers_as_foreign(node) {
+    if has_passed_as_foreign(node) {
         let cluster = node.health.as_ref()?.cluster_id.as_deref()?;
         return Some(text.foreign.fill([cluster]));
     }

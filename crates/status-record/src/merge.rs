@@ -126,7 +126,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
         ended,
         end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
-        may_go_on: accounts.iter().any(|one| one.may_go_on && one.ended == ended),
+        may_go_on: ended.is_some_and(|end| may_go_on(end, accounts)),
         found_at: watched_again.filter(|at| *at < span.end),
         is_time_uncertain: is_time_uncertain(&span, accounts),
         failed_attempts: failed().flatten().fold(0, u32::saturating_add),
@@ -140,6 +140,14 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         booked_after_ms: None,
         ..(*best).clone()
     })
+}
+
+/// Returns whether an incident has this `end` only because a record has ceased to load. A gateway that has begun to watch later would
+/// find the problem of a node again, but not what travellers meet with at another gateway.
+fn may_go_on(end: u64, accounts: &[&Incident]) -> bool {
+    let Some(last) = accounts.iter().max_by_key(|one| (one.span().end, one.may_go_on)) else { return false };
+    let is_of_travellers = matches!(last.kind, Kind::FailingBookings | Kind::FailingCalls) && !last.is_probed;
+    last.may_go_on && (last.span().end == end || (is_of_travellers && last.span().end < end))
 }
 
 /// Returns the machines of an incident. Of a stop, these are the nodes that every gateway has missed in it.

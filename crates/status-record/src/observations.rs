@@ -23,8 +23,7 @@ impl History {
         let ago = |ms: u64| now.saturating_sub(Duration::from_millis(ms));
         let positions = Positions::of(keys);
 
-        // Only a gateway would see that travellers are served again.
-        let is_recent = self.unheard_since.is_none_or(|at| now_ms.saturating_sub(at) < FINDS_ALL_WITHIN_MS);
+        let is_recent = self.is_recent(browser_ms);
 
         let mut recorded = Recorded { read_at: now, ..Recorded::default() };
         let mut experience = Experience::default();
@@ -84,6 +83,23 @@ impl History {
         // That records which can no longer be loaded have no problem says nothing about the present.
         let is_watched = self.watched.iter().any(|span| span.end == OPEN);
         vec![Observation::Bookings(experience), Observation::Recorded(is_watched.then_some(recorded))]
+    }
+
+    /// Returns the nodes of the `site` that have an open problem, and that a monitor of the nodes with these `keys` knows nothing about.
+    /// A list without any of the site's nodes may have them all at other addresses, or be that of another cluster.
+    pub fn troubled_beside(&self, keys: &[String], site: &[String], browser_ms: u64) -> Vec<String> {
+        let problems = self.open().filter(|one| one.kind != Kind::Maintenance && !one.kind.is_of_cluster());
+        let troubled: BTreeSet<&String> = failover::sort::collect(problems.flat_map(|one| &one.subject));
+        if troubled.is_empty() || !self.is_recent(browser_ms) || !keys.iter().any(|key| site.contains(key)) {
+            return Vec::new();
+        }
+        site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
+    }
+
+    /// Returns whether a record has been loaded lately. Only a gateway would see that travellers are served again.
+    fn is_recent(&self, browser_ms: u64) -> bool {
+        let now_ms = browser_ms.saturating_add_signed(self.ahead_ms);
+        self.unheard_since.is_none_or(|at| now_ms.saturating_sub(at) < FINDS_ALL_WITHIN_MS)
     }
 
     /// Returns whether a problem of the cluster has to be expected again. An incident whose time is uncertain may be a second account of

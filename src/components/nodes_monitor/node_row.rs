@@ -26,7 +26,9 @@ use crate::operator::words::node::{appearance, excused, problem_names, response}
 use crate::routes::node_page;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::site_list::SiteList;
-use crate::words::{age, answers_as_foreign, checks_summary, identity_words, is_stale, node_name, reason, slower_than};
+use crate::words::{
+    age, checks_summary, has_passed_as_foreign, identity_words, is_stale, node_name, reason, slower_than,
+};
 
 /// The context shared by all rows.
 #[derive(Clone, Copy)]
@@ -312,7 +314,7 @@ fn actions(cells: &Cells, index: Memo<usize>, is_preferred: Memo<bool>) -> impl 
     let is_out = Memo::new(move |_| row.service.is_out(index.get()));
     let service = move || if is_out.get() { maintenance().give_back } else { maintenance().take_out };
     let obstacle = Memo::new(move |_| row.service.obstacle(index.get()));
-    let can_follow = cells.is(answers_as_foreign);
+    let can_follow = cells.is(has_passed_as_foreign);
     let follow = move || {
         view! {
             <button

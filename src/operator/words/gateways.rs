@@ -1,8 +1,8 @@
 //! What the gateways add to the situation of the nodes.
 
-use monitor::Status;
+use monitor::{Key, Status};
 
-use super::{gateways_lost, hosts, machine_name};
+use super::{enumerate, gateways_lost, hosts, machine_name};
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::record::record;
 use crate::i18n::situation::situation;
@@ -26,7 +26,8 @@ impl GatewayTrouble {
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
             say(text.gateways_blocked, &self.blocked),
-            self.problems_elsewhere(),
+            // The summary has a line for a member that is down and not in the list.
+            self.problems_elsewhere().filter(|_| status.problem(Key::UnlistedDown).is_none()),
         ];
 
         let sentence = sentences.into_iter().flatten().collect::<Vec<_>>().join(" ");
@@ -34,8 +35,8 @@ impl GatewayTrouble {
     }
 
     fn problems_elsewhere(&self) -> Option<String> {
-        let names: Vec<String> = self.troubled_elsewhere.iter().map(|id| machine_name(id)).collect();
-        (!names.is_empty()).then(|| maintenance().troubled_elsewhere.of(names.len()).fill([&names.join(", ")]))
+        let names = enumerate(&self.troubled_elsewhere, |id| machine_name(id))?;
+        Some(maintenance().troubled_elsewhere.of(self.troubled_elsewhere.len()).fill([&names]))
     }
 
     /// Returns what to do about them.
@@ -116,7 +117,7 @@ mod tests {
             [
                 "This page does not see the new gateway b. Reload it to see whether bookings succeed there.",
                 "A problem concerns /node/2, which this browser’s list lacks. \
-                 To see what to do, select “Restore site values” in the settings."
+                 To see what to do, complete the list in the settings."
             ]
         );
     }

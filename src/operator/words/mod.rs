@@ -22,19 +22,20 @@ const MOST_NAMED: usize = 16;
 
 /// Returns "node 0", "nodes 0 and 3", "nodes 0, 1 and 2" or "nodes 0, 1, 2 and 997 others".
 pub fn names(nodes: &[usize]) -> String {
-    let text = texts();
-    match nodes {
-        [one] => node_name(*one),
-        [] => String::new(),
-        [first, second, third, others @ ..] if nodes.len() > MOST_NAMED => {
-            let named = [*first, *second, *third].map(node_label).join(", ");
-            text.nodes.fill([&format!("{named}{}{}", text.and, problems().others.fill([&count(others.len())]))])
-        }
-        [before @ .., last] => {
-            let before: Vec<String> = before.iter().copied().map(node_label).collect();
-            text.nodes.fill([&format!("{}{}{}", before.join(", "), text.and, node_label(*last))])
-        }
+    if let [one] = nodes {
+        return node_name(*one);
     }
+    enumerate(nodes, |node| node_label(*node)).map(|all| texts().nodes.fill([&all])).unwrap_or_default()
+}
+
+/// Returns "a", "a, b and c" or "a, b, c and 997 others"; `None` if there is nothing to name.
+fn enumerate<T>(all: &[T], name: impl Fn(&T) -> String) -> Option<String> {
+    let (before, last) = match all.split_last()? {
+        (only, []) => return Some(name(only)),
+        _ if all.len() > MOST_NAMED => (&all[..3], problems().others.fill([&count(all.len() - 3)])),
+        (last, before) => (before, name(last)),
+    };
+    Some(format!("{}{}{last}", before.iter().map(name).collect::<Vec<_>>().join(", "), texts().and))
 }
 
 /// Returns the nodes with the article that French requires: "le nœud 0", "les nœuds 0 et 1".
@@ -69,11 +70,7 @@ pub(crate) fn gateways_lost(origins: &[String]) -> Option<String> {
 
 /// Returns "a.example and b.example"; `None` if `origins` is empty.
 pub(crate) fn hosts(origins: &[String]) -> Option<String> {
-    let hosts: Vec<&str> = origins.iter().map(|origin| host(origin)).collect();
-    Some(match hosts.split_last()? {
-        (only, []) => (*only).to_owned(),
-        (last, before) => format!("{}{}{last}", before.join(", "), texts().and),
-    })
+    enumerate(origins, |origin| host(origin).to_owned())
 }
 
 pub(crate) fn host(origin: &str) -> &str {

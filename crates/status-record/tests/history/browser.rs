@@ -191,3 +191,21 @@ fn a_stop_names_a_node_that_has_returned_only_when_it_is_over() {
         assert_eq!(all.iter().find(|one| one.kind == Stopped).unwrap().subject, words(named), "{seen:?}");
     }
 }
+
+/// Regression test: "Everything is working" stood above "/node/2 fails bookings".
+#[test]
+fn a_problem_of_a_node_that_the_list_of_the_browser_lacks_counts_while_its_record_is_recent() {
+    let troubled = |record: &Replica, listed: &str, second: u64| {
+        history(&[record]).troubled_beside(&words(listed), &words("a b c"), second * 1_000)
+    };
+    let with = |fact| gateway(&[(Watched, 1, NOW), fact]);
+
+    let mut failing = with((FailingCalls, 100, NOW));
+    assert_eq!(["a c", "a b", "x y"].map(|listed| troubled(&failing, listed, NOW)), [words("b"), vec![], vec![]]);
+    for harmless in [(FailingCalls, 100, 200), (Maintenance, 100, NOW), (Stopped, 100, NOW)] {
+        assert_eq!(troubled(&with(harmless), "a c", NOW), [""; 0], "{harmless:?}");
+    }
+
+    failing.lose();
+    assert_eq!([NOW + 11, NOW + 12].map(|second| troubled(&failing, "a c", second)), [words("b"), vec![]]);
+}

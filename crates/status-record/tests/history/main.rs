@@ -143,6 +143,10 @@ fn what_only_a_lost_record_had_open_may_go_on_unless_another_gateway_has_seen_it
     let undecided: Vec<Fact> = all.iter().filter(|one| one.may_go_on).map(fact).collect();
     assert_eq!((all.len(), undecided), (4, vec![(FailingBookings, 400, 500), (FailingCalls, 400, 500)]));
     assert!(history(&[&lost]).incidents.iter().all(|one| !one.may_go_on), "without any record, they stay open");
+
+    let after_gap = history(&[&lost, &gateway(&[(Watched, 600, NOW)])]).incidents;
+    let undecided: Vec<Kind> = after_gap.iter().filter(|one| one.may_go_on).map(|one| one.kind).collect();
+    assert_eq!(undecided, [FailingBookings, FailingCalls]);
 }
 
 /// Regression test: a gateway that had got another address for a node erased that node's outage.

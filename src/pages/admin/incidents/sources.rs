@@ -58,7 +58,10 @@ pub fn caveats(operator: Operator, in_full: bool) -> impl IntoView {
             let origins: Vec<String> = affected.map(|(origin, _)| origin.clone()).collect();
             sentences.extend(hosts(&origins).map(|hosts| form.fill([&hosts])));
         }
-        sentences.extend(clock_difference(operator.history().ahead_ms));
+        // A record that no longer loads may have been an old copy from a cache.
+        if !sources.are_unreadable() {
+            sentences.extend(clock_difference(operator.history().ahead_ms));
+        }
         sentences.join(" ")
     });
     view! {

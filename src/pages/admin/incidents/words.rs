@@ -79,6 +79,7 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
         Impact::NoStopSeen | Impact::Unsaid => None,
     };
     parts.extend(impact.map(str::to_owned));
+    parts.extend(incident.may_go_on.then(|| record().may_go_on.to_owned()));
     parts.join(" · ")
 }
 
@@ -125,9 +126,6 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     if let Some(end) = incident.end {
         let is_unseen = end == End::Unseen && (is_shared || is_episode(incident.kind));
         facts.push((if is_unseen { record().end_unseen } else { text.how_it_ended(end) }).to_owned());
-    }
-    if incident.may_go_on {
-        facts.push(record().may_go_on.to_owned());
     }
     if incident.is_time_uncertain {
         facts.push(record().time_uncertain.to_owned());
@@ -290,7 +288,7 @@ mod tests {
     fn an_incident_of_a_record_that_is_lost_says_that_it_may_go_on() {
         let cut = Incident { may_go_on: true, ..incident(Kind::FailingBookings, &[], 1_000, Some(3_900)) };
         assert_eq!(english(|| length(&cut, 9_900)), "2 s or more");
-        assert_eq!(english(|| facts(&cut, false)), "may not be over: its record cannot be loaded");
+        assert_eq!(english(|| effect(&cut, &[])), "may not be over: its record cannot be loaded");
     }
 
     #[test]

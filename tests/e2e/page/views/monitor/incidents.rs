@@ -10,6 +10,7 @@ use crate::support::display::{CONTENT, PARTS, visible, yields};
 use crate::support::world::World;
 
 const CAVEATS: &str = "[data-testid=record-caveats]";
+const OTHER_CLOCK: &str = "Times are by the server’s clock, which is * this device’s. Check both clocks.";
 
 #[tokio::test]
 async fn the_record_of_a_gateway_is_listed_drawn_and_exported_on_its_own_clock() {
@@ -68,7 +69,7 @@ async fn the_overview_has_the_latest_four(browser: &Browser) {
     ];
     yields(browser, "[data-testid=incidents-latest] .line", PARTS, &lines).await;
     yields(browser, "[data-testid=last-booking]", CONTENT, &["Last booking: 2 h **ago"]).await;
-    yields(browser, "[data-testid=incidents-latest] p", CONTENT, &[]).await;
+    yields(browser, "[data-testid=incidents-latest] p", CONTENT, &[OTHER_CLOCK]).await;
 }
 
 async fn trouble_with_the_record_is_said(browser: &Browser) {
@@ -89,7 +90,7 @@ async fn trouble_with_the_record_is_said(browser: &Browser) {
     }
 
     becomes("memory").await;
-    yields(browser, &format!("{SITUATION} h2, {CAVEATS}"), CONTENT, &["Everything is working"]).await;
+    yields(browser, &format!("{SITUATION} h2, {CAVEATS}"), CONTENT, &["Everything is working", OTHER_CLOCK]).await;
 }
 
 async fn the_history_has_times_and_facts(browser: &Browser) {
