@@ -1307,12 +1307,6 @@ components:
         quorum: { $ref: "#/components/schemas/Flag" }
         peers: { type: array, items: { $ref: "#/components/schemas/PeerView" } }
         tests: { type: [array, "null"], items: { $ref: "#/components/schemas/Id" }, description: The nodes that this one tests itself. }
-        keepingUp:
-          type: [array, "null"]
-          items: { $ref: "#/components/schemas/Id" }
-          description: >-
-            If this node leads, the followers that have accepted an entry or a heartbeat within the last 2 s and lack few entries
-            of its log. A page counts on a member that it does not list only if it is among them, or is the leader.
         interval:
           $ref: "#/components/schemas/Count"
           description: The time between two tests in ms.

@@ -58,12 +58,12 @@ texts! {
         /// It follows the number of nodes that may fail. Value: a number of members.
         unlisted_in_doubt: Counted<1> =
             Counted {
-                one: t("{0} membre absent de la liste n’est pas compté, car rien ne confirme qu’il est stable et suit le leader."),
-                many: t("{0} membres absents de la liste ne sont pas comptés, car rien ne confirme qu’ils sont stables et suivent le leader."),
+                one: t("{0} membre absent de la liste n’est pas compté, car cette page ne peut pas le vérifier."),
+                many: t("{0} membres absents de la liste ne sont pas comptés, car cette page ne peut pas les vérifier."),
             },
             Counted {
-                one: t("{0} member outside the list is not counted, because nothing confirms that it is stable and keeps up with the leader."),
-                many: t("{0} members outside the list are not counted, because nothing confirms that they are stable and keep up with the leader."),
+                one: t("{0} member outside the list is not counted, because this page cannot check it."),
+                many: t("{0} members outside the list are not counted, because this page cannot check them."),
             };
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",

@@ -37,8 +37,6 @@ pub struct Diagnosis<'a> {
     pub size: usize,
     /// How many members run without being listed.
     pub unlisted: usize,
-    /// How many of those keep up with the log. One that merely answers a peer may be cut off from the leader.
-    pub sound_unlisted: usize,
     pub unlisted_members: Unlisted,
 }
 
@@ -51,7 +49,6 @@ impl<'a> Diagnosis<'a> {
             || (0..nodes.len()).filter(|node| members[*node]).filter_map(|node| Some((node, nodes[node].report()?)));
         let unlisted_members = Unlisted::new(of_members(), listed);
         let unlisted = of_members().map(|(_, report)| report.unlisted()).min().unwrap_or(0);
-        let sound_unlisted = of_members().map(|(_, report)| report.sound_strangers).max().unwrap_or(0).min(unlisted);
         let any_answers = nodes.iter().any(Evidence::is_witness);
 
         let mut diagnosis = Self {
@@ -69,7 +66,6 @@ impl<'a> Diagnosis<'a> {
             unproven_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
             unlisted,
-            sound_unlisted,
             unlisted_members,
         };
 

@@ -238,7 +238,6 @@ impl Monitor {
             .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
 
         let unlisted_ids = diagnosis.unlisted_members.possible_ids(self.status.unlisted_ids.as_deref());
-        let stable_unlisted = diagnosis.unlisted.saturating_sub(self.tracks.expects_unlisted_down().into());
 
         let mut status = Status {
             total: nodes.len(),
@@ -267,7 +266,6 @@ impl Monitor {
             unlisted_members: diagnosis.unlisted_members.members(),
             unlisted_ids: unlisted_ids.or(is_complete.then(Vec::new)),
             unlisted: diagnosis.unlisted,
-            sound_unlisted: diagnosis.sound_unlisted.min(stable_unlisted),
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,
@@ -421,6 +419,7 @@ impl Monitor {
                 && !tracks.cut_off.is_found()
                 && !may_fail_calls
                 && !has_yet_to_catch_up
+                && !evidence.facts().is_some_and(|facts| facts.is_learner)
                 && !is_out,
         }
     }

@@ -50,8 +50,6 @@ pub struct Recorded {
     pub stops_recur: bool,
     /// The latest such time was a stop at the gateway of the travellers alone.
     pub was_last_stop_at_gateway: bool,
-    /// Members that are not in the list keep going down.
-    pub unlisted_down_recurs: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,
     /// When the page has read all this.
@@ -129,8 +127,6 @@ pub struct PeerReport {
     pub size: usize,
     /// The peers that are not known to be in the list.
     pub strangers: Vec<Member>,
-    /// How many of them are known to keep up with the log: the author's leader, or the followers that it vouches for as the leader.
-    pub sound_strangers: usize,
     pub tests: Vec<PeerTest>,
     /// The ages and round trips of its tests, if they are so precise that only a copy has the same again.
     pub measurements_ms: Vec<f64>,
@@ -182,6 +178,8 @@ pub struct NodeFacts {
     /// When the last successful check brought the following.
     pub(crate) reported_at: Option<Timestamp>,
     pub(crate) leads: bool,
+    /// It receives the log, but does not vote yet.
+    pub(crate) is_learner: bool,
     pub(crate) term: Option<u64>,
     pub(crate) quorum: Option<bool>,
     pub(crate) committed: Option<u64>,
@@ -209,6 +207,7 @@ impl Default for NodeFacts {
             maintenance: None,
             reported_at: None,
             leads: false,
+            is_learner: false,
             term: None,
             quorum: None,
             committed: None,
@@ -315,6 +314,7 @@ impl NodeFacts {
 
     fn read(&mut self, health: &HealthReport) {
         self.leads = health.role == Some(Role::Leader);
+        self.is_learner = health.role == Some(Role::Learner);
         self.has_told_id = health.node_id.is_some();
         self.term = health.term;
         self.quorum = health.quorum;

@@ -21,8 +21,6 @@ pub struct View {
     pub peers: Vec<Peer>,
     /// The peers that the author tests itself.
     pub tests: Vec<String>,
-    /// The followers that the author hears and that have its log, if it leads.
-    pub keeping_up: Vec<String>,
     /// The sender and the receiver of each transmission of the author's last message.
     pub broadcast: Vec<(String, String)>,
 }
@@ -65,7 +63,6 @@ impl View {
             interval_ms: number(&body["interval"]),
             peers,
             tests: items(&body["tests"]).filter_map(text).collect(),
-            keeping_up: items(&body["keepingUp"]).filter_map(text).collect(),
             broadcast: items(&body["broadcast"]["tree"]).filter_map(|hop| text(&hop[0]).zip(text(&hop[1]))).collect(),
         })
     }
@@ -91,10 +88,6 @@ impl View {
         let is_missed_leader =
             |member: &Member| self.leader.as_ref() == Some(&member.id) && member.is_up == Some(false);
         let misses_unlisted_leader = strangers.iter().any(is_missed_leader);
-        let keeps_up = |member: &&Member| {
-            member.is_up == Some(true) && (followed == Some(&member.id) || self.keeping_up.contains(&member.id))
-        };
-        let sound_strangers = if followed.is_some() { strangers.iter().filter(keeps_up).count() } else { 0 };
         let author = names.position(self.id(), None);
         let measurements_ms = self.precise_measurements();
         PeerReport {
@@ -105,7 +98,6 @@ impl View {
             quorum: self.quorum,
             size,
             strangers,
-            sound_strangers,
             tests,
             measurements_ms,
         }

@@ -196,8 +196,6 @@ pub struct Status {
     pub size: usize,
     /// How many of them run without being listed.
     pub unlisted: usize,
-    /// How many of those keep up with the log.
-    pub(crate) sound_unlisted: usize,
     /// The links that fail their tests now, including those of nodes that are cut off.
     pub(crate) failing_links: BTreeSet<(usize, usize)>,
     /// The problems of the cluster and of links that may exist without being active.
@@ -340,10 +338,9 @@ impl Status {
         }
     }
 
-    /// Returns how many members run outside the list without being counted on, because no leader says that they keep up, or they
-    /// keep going down.
+    /// Returns how many members run outside the list. They are no spares, because a link may be cut that only they test.
     pub fn unlisted_in_doubt(&self) -> usize {
-        self.unlisted.min(self.beyond_list()).saturating_sub(self.sound_unlisted)
+        self.unlisted.min(self.beyond_list())
     }
 
     /// Returns how many members the list lacks. One that seems unlisted may be a listed one that has never told its id.
@@ -428,13 +425,9 @@ impl Status {
         }
 
         let remains = |node: usize| self.nodes[node].is_dependable && !stopped.contains(&node);
-        let listed = (0..self.nodes.len()).filter(|node| remains(*node)).count();
-        let voters = listed + self.sound_unlisted.min(self.beyond_list());
+        let voters = (0..self.nodes.len()).filter(|node| remains(*node)).count();
         let most_cuts = self.cuts_among(remains).into_values().max().unwrap_or(0);
-        let spare = voters.checked_sub(majority(self.size) + self.counted_twice() + most_cuts)?;
-
-        // Pages need a listed one.
-        Some(spare.min(listed.checked_sub(1)?))
+        voters.checked_sub(majority(self.size) + self.counted_twice() + most_cuts)
     }
 
     /// Returns how many cut links each of these nodes has to the others, if it has any.
@@ -458,12 +451,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_unlisted_node_is_no_spare_if_it_may_be_a_listed_one_that_is_lost() {
+    fn an_unlisted_node_is_no_spare_and_may_be_a_listed_one_that_is_lost() {
         let well =
             NodeStatus { contact: Contact::Steady, is_member: true, is_dependable: true, ..NodeStatus::default() };
         let lost = NodeStatus { contact: Contact::Lost, is_dependable: false, ..well.clone() };
-        let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, sound_unlisted: 1, ..Status::default() };
-        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(1), 0));
+        let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, ..Status::default() };
+        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(0), 1));
         assert!(!status.has_unidentified_voter());
 
         status.nodes.push(lost);

@@ -188,12 +188,6 @@ impl Tracks {
         is_recorded || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
     }
 
-    /// Returns whether a member outside the list runs at present, but has gone down again and again.
-    pub fn expects_unlisted_down(&self) -> bool {
-        let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.unlisted_down_recurs);
-        (is_recorded || self.unlisted_down.relapses.recurs()) && !self.unlisted_down.is_found()
-    }
-
     /// Returns the finding for a node that the page has left for a much faster one. The failover goes by its last sixteen reads,
     /// which may have waited for a majority instead.
     fn slow_reads(&self, node: usize, diagnosis: &Diagnosis<'_>) -> Option<Finding> {

@@ -8,7 +8,6 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use crate::clock;
-use crate::store::NodeId;
 use crate::store::state::Effect;
 use crate::wire::{Point, ReservationMetrics};
 
@@ -39,8 +38,6 @@ pub struct Meters {
     last_leader_contact: Mutex<Option<Instant>>,
     last_raft_report: Mutex<Option<Instant>>,
     is_unheard: AtomicBool,
-    /// When each follower has last accepted a request to append.
-    acknowledged: Mutex<BTreeMap<NodeId, Instant>>,
 }
 
 #[derive(Default)]
@@ -166,14 +163,6 @@ impl Meters {
 
     pub(crate) fn is_unheard(&self) -> bool {
         self.is_unheard.load(Ordering::Relaxed)
-    }
-
-    pub(crate) fn heard_follower(&self, follower: NodeId) {
-        lock(&self.acknowledged).insert(follower, Instant::now());
-    }
-
-    pub(crate) fn since_follower_contact(&self, follower: NodeId) -> Option<Duration> {
-        lock(&self.acknowledged).get(&follower).map(Instant::elapsed)
     }
 
     pub fn election_ended(&self) {

@@ -122,9 +122,6 @@ impl RaftNetwork<TypeConfig> for PeerLink {
         let answer = self.send("/raft/append", &request, &option).await?;
         self.unanswered_since = None;
         self.unanswered_entries = 0;
-        if is_accepted(&answer) {
-            self.meters.heard_follower(self.target);
-        }
         Ok(answer)
     }
 
@@ -150,10 +147,6 @@ impl RaftNetwork<TypeConfig> for PeerLink {
     }
 }
 
-fn is_accepted(answer: &AppendEntriesResponse<NodeId>) -> bool {
-    matches!(answer, AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_))
-}
-
 #[derive(Clone)]
 struct Receiver {
     raft: OpenRaft<TypeConfig>,
@@ -176,7 +169,7 @@ async fn append(State(receiver): State<Receiver>, Json(request): Json<Append>) -
     receiver.meters.append_request();
     let Append { vote, prev_log_id, entries, leader_commit, is_unheard } = request;
     let answer = receiver.raft.append_entries(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit }).await;
-    if answer.as_ref().is_ok_and(is_accepted) {
+    if matches!(answer, Ok(AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_))) {
         receiver.meters.set_unheard(is_unheard);
         receiver.meters.heard_leader();
     }

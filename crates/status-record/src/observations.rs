@@ -62,7 +62,6 @@ impl History {
             }
         }
         recorded.stops_recur = self.recurs(Kind::Stopped, now_ms) || self.recurs(Kind::FailingBookings, now_ms);
-        recorded.unlisted_down_recurs = self.recurs(Kind::UnlistedDown, now_ms);
         let last_stop = self.incidents.iter().filter(|one| one.kind.is_of_bookings()).max_by_key(|one| one.began);
         recorded.was_last_stop_at_gateway = last_stop.is_some_and(|stop| stop.gateway.is_some());
 

@@ -25,11 +25,9 @@ pub fn margin(status: &Status) -> Option<String> {
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     let may_fail = status.may_fail()?;
     let doubt = doubt_about_unlisted(status);
-    // The majority would outlast a failure, but pages need the last node of the list.
-    let has_unlisted_spare = status.unlisted > 0 && status.working() + status.unlisted > status.needed();
     let sentence = match (may_fail, missing.is_empty()) {
         (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _) if doubt.is_some() || has_unlisted_spare => with_needed(evidence().next_may_stop, status),
+        (0, _) if doubt.is_some() => with_needed(evidence().next_may_stop, status),
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
         (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
@@ -67,14 +65,7 @@ mod tests {
     #[test]
     fn a_failure_only_may_stop_bookings_if_the_list_has_one_address_for_a_sound_cluster() {
         let strangers = ["b", "c"].map(|id| Member { id: id.into(), is_up: Some(true) }).to_vec();
-        let report = PeerReport {
-            leader: Some(0),
-            quorum: Some(true),
-            size: 3,
-            strangers,
-            sound_strangers: 2,
-            ..PeerReport::default()
-        };
+        let report = PeerReport { leader: Some(0), quorum: Some(true), size: 3, strangers, ..PeerReport::default() };
 
         let mut monitor = Monitor::new(1, Timestamp::ZERO);
         let mut facts = NodeFacts::default();
@@ -85,6 +76,9 @@ mod tests {
         }
 
         let words = english(|| margin(monitor.status()).unwrap_or_default());
-        assert_eq!(words, "A single failure may now stop bookings. Do not stop node 0.");
+        assert!(
+            words.starts_with("A single failure may now stop bookings. Do not stop node 0. 2 members outside"),
+            "{words}"
+        );
     }
 }

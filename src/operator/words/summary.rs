@@ -344,13 +344,13 @@ mod tests {
     }
 
     #[test]
-    fn a_member_outside_the_list_for_which_no_leader_vouches_is_no_spare() {
+    fn a_member_outside_the_list_is_no_spare() {
         let status = changed(well(2), |status| (status.size, status.unlisted) = (3, 1));
         assert_eq!(told(&status)[0], "Bookings continue.");
         assert_eq!(
             told(&status)[2],
             "A single failure may now stop bookings. Do not stop nodes 0 and 1. \
-             1 member outside the list is not counted, because nothing confirms that it is stable and keeps up with the leader."
+             1 member outside the list is not counted, because this page cannot check it."
         );
     }
 

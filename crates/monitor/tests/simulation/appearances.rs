@@ -188,47 +188,30 @@ fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_mis
     }
 }
 
-/// Regression test: "2 may fail" counted a member that was cut off from the leader, and two failures stopped bookings.
+/// Regression test: "One may fail" counted a member whose link to a follower was cut, and the next failure stopped bookings.
 #[test]
-fn an_unlisted_member_is_a_spare_only_if_it_leads_or_the_leader_says_that_it_keeps_up() {
-    for (leader, keeping_up, margin) in [
-        (0, json!([1, 2, 3, 4]), (2, 0)),
-        (0, json!([1, 2, 3]), (1, 1)),
-        (0, json!(null), (0, 2)),
-        (4, json!([]), (1, 1)),
-    ] {
-        let peers = [3, 4].map(|id| json!({ "nodeId": id, "state": "correct" }));
-        let mut observer = Observer::start();
-        for (position, node) in observer.nodes.iter_mut().enumerate() {
-            let keeping_up = Some(&keeping_up).filter(|_| position == leader);
-            let body = json!({ "leaderId": leader, "quorum": true, "peers": peers, "keepingUp": keeping_up });
-            let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
-            node.health.role = Some(if position == leader { Role::Leader } else { Role::Follower });
-            node.reply = Reply::Report(PeerReport { size: 5, ..report });
-        }
-        observer.pass(20);
+fn a_member_that_cannot_be_asked_about_its_links_is_no_spare() {
+    let peers = [3, 4].map(|id| json!({ "nodeId": id, "state": "correct" }));
+    let body = json!({ "leaderId": 0, "quorum": true, "peers": peers });
+    let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
 
-        let status = observer.status();
-        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(margin.0), margin.1), "{keeping_up}");
-    }
+    let mut observer = Observer::start();
+    observer.nodes.iter_mut().for_each(|node| node.reply = Reply::Report(PeerReport { size: 5, ..report.clone() }));
+    observer.pass(20);
+
+    let status = observer.status();
+    assert_eq!((status.bookings, status.may_fail(), status.unlisted_in_doubt()), (Bookings::Yes, Some(0), 2));
 }
 
 #[test]
-fn an_unlisted_member_that_keeps_crashing_is_no_spare_until_it_has_run_for_a_minute() {
+fn a_learner_is_no_spare_until_it_votes() {
     let mut observer = Observer::start();
-    let mut may_fail_after = |seconds, is_up: bool| {
-        let strangers =
-            vec![Member { id: "3".into(), is_up: Some(true) }, Member { id: "4".into(), is_up: Some(is_up) }];
-        let sound_strangers = 1 + usize::from(is_up);
-        let report = PeerReport { size: 5, strangers, sound_strangers, ..PeerReport::default() };
-        observer.nodes.iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
-        observer.pass(seconds);
+    let margins = [Role::Learner, Role::Follower].map(|role| {
+        observer.nodes[2].health.role = Some(role);
+        observer.pass(20);
         observer.status().may_fail()
-    };
-
-    let margins = [true, false, true, false, true, false, true].map(|is_up| may_fail_after(10, is_up));
-    assert_eq!(margins, [2, 1, 2, 1, 2, 1, 1].map(Some));
-    assert_eq!(may_fail_after(60, true), Some(2));
+    });
+    assert_eq!(margins, [Some(0), Some(1)]);
 }
 
 /// Regression test: it "failed health checks, but served calls".

@@ -8,7 +8,6 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use openraft::ServerState;
-use serde::Serialize;
 
 use super::error::ApiError;
 use super::extract::Admin;
@@ -125,23 +124,8 @@ async fn elect(State(app): State<App>, _: Admin) -> Result<(StatusCode, Json<Ele
     Ok((StatusCode::ACCEPTED, Json(elected)))
 }
 
-/// A [`ClusterView`] with a field that was added after that type was released.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct View {
-    #[serde(flatten)]
-    view: ClusterView,
-    keeping_up: Vec<u64>,
-}
-
-impl View {
-    pub fn of(node: &Node) -> Self {
-        Self { view: node.cluster_view(), keeping_up: node.peers.ids().filter(|peer| node.keeps_up(*peer)).collect() }
-    }
-}
-
-async fn view(State(app): State<App>) -> Json<View> {
-    Json(View::of(&app))
+async fn view(State(app): State<App>) -> Json<ClusterView> {
+    Json(app.cluster_view())
 }
 
 impl Node {

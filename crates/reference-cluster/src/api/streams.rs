@@ -15,7 +15,6 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::mpsc;
 use tokio::time::{interval, sleep, timeout};
 
-use super::cluster::View;
 use super::error::ApiError;
 use super::extract::Reader;
 use super::{App, Node, Routes};
@@ -182,7 +181,7 @@ async fn view_events(app: App, sink: Sink) -> Result<(), Disconnected> {
             let now = metrics.borrow_and_update();
             (now.current_term, now.current_leader)
         };
-        sink.event(None, None, &View::of(&app)).await?;
+        sink.event(None, None, &app.cluster_view()).await?;
         tokio::select! {
             changed = changes.changed() => changed.map_err(|_| Disconnected)?,
             elected = metrics.wait_for(|now| (now.current_term, now.current_leader) != delivery) => {

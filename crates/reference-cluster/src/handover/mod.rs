@@ -25,7 +25,6 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 
 use crate::api::{App, Node};
-use crate::raft_net::QUORUM_SILENCE;
 use crate::store::NodeId;
 use crate::wire::Elected;
 use gate::{Admitted, Gate};
@@ -224,12 +223,6 @@ impl Node {
         let last = metrics.last_log_index.unwrap_or(0);
         let matched = metrics.replication.as_ref()?.get(&follower).copied().flatten();
         Some((last, last.saturating_sub(matched.map_or(0, |id| id.index))))
-    }
-
-    /// Returns whether this node leads, hears `follower`, and has given it nearly all of its log.
-    pub(crate) fn keeps_up(&self, follower: NodeId) -> bool {
-        let is_heard = self.meters.since_follower_contact(follower).is_some_and(|silence| silence < QUORUM_SILENCE);
-        is_heard && self.lag_of(follower).is_some_and(|(_, lag)| lag <= MAX_LAG_ENTRIES)
     }
 
     fn resume_elections(&self, turn: TransferId) {

@@ -4,10 +4,9 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{cluster_with, until};
+use crate::support::cluster_with;
 use reference_cluster::wire::{ClusterView, PeerState};
 use reference_cluster::{Client, Cluster, ClusterOptions};
-use serde_json::Value;
 
 /// The test interval.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -86,29 +85,6 @@ fn sees_just(view: &ClusterView, faulty: &[usize]) -> bool {
         let expected = if faulty.contains(&(peer.node_id as usize)) { PeerState::Faulty } else { PeerState::Correct };
         peer.state == expected
     })
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn only_the_leader_names_the_followers_that_keep_up_and_not_one_whose_link_is_cut() {
-    let Nodes { cluster, clients } = Nodes::start().await;
-    let keeping_up = async |node: usize| -> Vec<usize> {
-        let view: Value = clients[node].get("/api/cluster/view").await.unwrap().json().unwrap();
-        serde_json::from_value(view["keepingUp"].clone()).unwrap()
-    };
-    let until_named = async |leader: usize, expected: &[usize]| {
-        until(&format!("node {leader} to name {expected:?}"), async || keeping_up(leader).await == expected).await;
-    };
-
-    let leader = cluster.wait_for_leader().await.unwrap();
-    let followers: Vec<usize> = (0..3).filter(|node| *node != leader).collect();
-    until_named(leader, &followers).await;
-    assert_eq!(keeping_up(followers[0]).await, [0; 0]);
-
-    // Nothing is written, so its log stays complete. It must not depose the leader either.
-    cluster.cut(leader, followers[0]).unwrap();
-    cluster.cut(followers[0], leader).unwrap();
-    cluster.cut(followers[0], followers[1]).unwrap();
-    until_named(leader, &followers[1..]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

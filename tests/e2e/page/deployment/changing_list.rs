@@ -292,6 +292,7 @@ async fn a_machine_that_only_some_gateways_list_is_used_through_those_and_offers
     let host = Host::of_gateways(&[two.clone(), two]).await;
     open_admin(&browser, &host).await;
     browser.wait_for_text("[data-testid=unlisted-node][data-problems='']", "id 2").await;
+    browser.wait_for_text(SITUATION, "1 member outside the list is not counted").await;
 
     host.reload(0, &listing(&cluster, &[0, 2, 1])).await;
     come_back(&browser).await;

@@ -11,10 +11,9 @@ const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
 
 #[tokio::test]
 async fn a_maintenance_is_confirmed_with_its_risk_and_is_listed_with_its_reason() {
-    let world = administrator(5, |urls| json!({ "nodes": urls[..4] })).await;
+    let world = administrator(5, |urls| json!({ "nodes": urls })).await;
     let browser = &world.browser;
     world.open_and_settle("/admin").await;
-    yields(browser, "[data-testid=unlisted-node]", PARTS, &["Member with id 4|answers"]).await;
     yields(browser, "[data-testid=cluster-sentence]", CONTENT, &["2 may fail without any interruption."]).await;
 
     the_question_names_the_risk_and_can_be_declined(browser).await;
@@ -52,7 +51,13 @@ async fn a_reason_has_at_most_two_hundred_characters(browser: &Browser) {
         &[&format!("out of service: safe to stop|{}", longest_reason())],
     )
     .await;
-    yields(browser, ".node-service", CONTENT, &["Take out*", "Take out*", "Return to service", "Take out*"]).await;
+    yields(
+        browser,
+        ".node-service",
+        CONTENT,
+        &["Take out*", "Take out*", "Return to service", "Take out*", "Take out*"],
+    )
+    .await;
     yields(browser, "dialog[open], [data-testid=notice]", CONTENT, &[]).await;
 }
 
