@@ -32,7 +32,7 @@ texts! {
         last_booking: Template<1> = t("Dernière réservation\u{a0}: {0}"), t("Last booking: {0}");
         no_booking = "Aucune réservation vue jusqu’ici", "No booking seen yet";
         no_connection = "connexion refusée ou interrompue", "connection refused or lost";
-        no_gateway = "passerelle arrêtée\u{a0}: le site était peut-être injoignable", "gateway not running: the site may have been unreachable";
+        no_gateway = "passerelle arrêtée, ou historique manquant\u{a0}: le site était peut-être injoignable", "gateway not running, or its record missing: the site may have been unreachable";
         former_node = "un ancien nœud", "a former node";
         only_here = "vu par ce navigateur seulement", "seen only by this browser";
         time_uncertain = "heure incertaine\u{a0}: l’horloge d’une passerelle était fausse", "time uncertain: a gateway’s clock was wrong";

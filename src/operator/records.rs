@@ -159,6 +159,7 @@ impl Records {
             ids: &topology::behind_gateway(),
             keys: &topology::gateway_keys(),
             find_former: &topology::former_id,
+            gateways: &Vec::from_iter(self.0.iter().map(|record| record.origin.clone())),
         };
 
         let sources = Sources {

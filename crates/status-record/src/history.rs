@@ -63,7 +63,7 @@ impl History {
             let is_new =
                 |topic: &&Topic| !witnesses[..place].iter().any(|earlier| earlier.incidents.contains_key(*topic));
             for topic in witness.incidents.keys().filter(is_new) {
-                incidents.extend(merge(topic, &witnesses, &watched));
+                incidents.extend(merge(topic, &witnesses, &watched, machines.gateways));
             }
         }
         // The run that would refute an older stop may not have been loaded.
@@ -236,7 +236,10 @@ fn is_same(shared: &Incident, own: &Incident, watched_nodes: &BTreeMap<String, S
     let overlaps = shared.began.saturating_sub(TOLERANCE_MS) <= own.span().end
         && own.began.saturating_sub(TOLERANCE_MS) <= shared.span().end;
     // A gateway does not say which node without a name has left its list.
-    let is_of_former = shared.subject.is_empty() && !own.subject.iter().any(|node| watched_nodes.contains_key(node));
+    let is_named = |node: &String| watched_nodes.contains_key(node);
+    let is_of_former = shared.unnamed_nodes() > 0
+        && own.is_about(own.kind, &shared.subject)
+        && own.subject.iter().all(|node| shared.subject.contains(node) || !is_named(node));
     // A browser joins many nodes that fail at once into one incident.
     let is_part_of_it = own.kind.is_of_node() && shared.subject.iter().any(|node| own.subject.contains(node));
     let has_subject = shared.is_about(own.kind, &own.subject) || is_part_of_it || is_of_former;
@@ -245,7 +248,7 @@ fn is_same(shared: &Incident, own: &Incident, watched_nodes: &BTreeMap<String, S
 
 /// Adds to an incident of the gateways what only the browser knows.
 fn absorb(shared: &mut Incident, own: Incident) {
-    if shared.subject.is_empty() && !shared.kind.is_of_cluster() {
+    if shared.unnamed_nodes() > 0 {
         shared.subject = own.subject;
     }
     if shared.note.is_empty() {

@@ -306,6 +306,12 @@ impl Incident {
         self.ended.unwrap_or(now_ms).saturating_sub(self.began)
     }
 
+    /// Returns how many of its nodes the gateways no longer name, because they had no name and have left the list.
+    pub fn unnamed_nodes(&self) -> usize {
+        let count = if self.kind == Kind::LinkCut { 2 } else { usize::from(self.kind.is_of_node()) };
+        count.saturating_sub(self.subject.len())
+    }
+
     /// Returns when each of its nodes was in this condition.
     pub fn node_periods(&self) -> Vec<Period> {
         if !self.periods.is_empty() || !self.kind.is_of_node() {

@@ -14,7 +14,7 @@ use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 const SEEN_AFTER_MS: u64 = 1_000;
 
 /// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
-pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
+pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans, gateways: &[String]) -> Vec<Incident> {
     let unrefuted = unrefuted_times(topic, witnesses);
     let mut accounts: Vec<&Incident> = Vec::new();
     let mut lockouts = Vec::new();
@@ -49,7 +49,7 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
 
     let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
     let mut incidents: Vec<Incident> = incidents.collect();
-    for incident in incidents.iter_mut().filter(|one| has_ended_by_removal(one, witnesses)) {
+    for incident in incidents.iter_mut().filter(|one| has_ended_by_removal(one, witnesses, gateways)) {
         incident.end = Some(End::Removed);
     }
     if topic.0 == Kind::Stopped {
@@ -64,11 +64,21 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     incidents
 }
 
-/// Returns whether the gateways have gone on without the node of an incident at its end, and still do. Its problem may last.
-fn has_ended_by_removal(incident: &Incident, witnesses: &[Witness]) -> bool {
-    let Some(end) = incident.ended.filter(|_| incident.kind.is_of_node()) else { return false };
-    let later = || witnesses.iter().flat_map(|witness| &witness.runs).filter(|run| run.span.end > end);
-    later().any(|run| run.span.contains(&end)) && later().all(|run| !run.watches(&incident.subject))
+/// Returns whether the site has gone on without a machine of an incident at its end. Its problem may last.
+fn has_ended_by_removal(incident: &Incident, witnesses: &[Witness], gateways: &[String]) -> bool {
+    let Some(end) = incident.ended.filter(|_| !incident.kind.is_of_cluster()) else { return false };
+
+    // No record says when a gateway, or a node without a name, has left.
+    let is_unseen = incident.end == Some(End::Unseen);
+    if incident.kind == Kind::Gateway {
+        return is_unseen && !incident.subject.iter().any(|origin| gateways.contains(origin));
+    }
+    if incident.unnamed_nodes() > 0 {
+        return is_unseen;
+    }
+
+    let next_runs = || witnesses.iter().filter_map(|witness| witness.runs.iter().find(|run| run.span.end > end));
+    next_runs().any(|run| run.span.contains(&end)) && next_runs().all(|run| !run.watches(&incident.subject))
 }
 
 /// Returns the times of which a gateway has a record, or in which another has missed it.

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use crate::clock::{CLOCKS_AGREE_WITHIN_MS, difference};
 use crate::{Entry, Incident, Kind, MOST_NOTABLE, Page};
 
-/// The nodes of the site, as a browser knows them.
+/// The machines of the site, as a browser knows them.
 #[derive(Clone, Copy)]
 pub struct Machines<'a> {
     /// What the browser calls the node at each position of `config.json`. Its incidents have these as their subjects.
@@ -14,6 +14,8 @@ pub struct Machines<'a> {
     pub keys: &'a [String],
     /// Returns the id of a machine that has left the list, by its name or its key.
     pub find_former: &'a dyn Fn(&str) -> Option<String>,
+    /// The origins of the gateways.
+    pub gateways: &'a [String],
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -165,7 +167,7 @@ impl Replica {
 
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.
     fn nodes(&self, machines: &Machines<'_>) -> Vec<Option<String>> {
-        let Machines { ids, keys, find_former } = *machines;
+        let Machines { ids, keys, find_former, .. } = *machines;
         let own = &self.page.keys;
         if own.is_empty() || keys.is_empty() || own == keys {
             return ids.iter().cloned().map(Some).collect();

@@ -29,7 +29,7 @@ pub fn names(nodes: &[usize]) -> String {
 }
 
 /// Returns "a", "a, b and c" or "a, b, c and 997 others"; `None` if there is nothing to name.
-fn enumerate<T>(all: &[T], name: impl Fn(&T) -> String) -> Option<String> {
+pub(crate) fn enumerate<T>(all: &[T], name: impl Fn(&T) -> String) -> Option<String> {
     let (before, last) = match all.split_last()? {
         (only, []) => return Some(name(only)),
         _ if all.len() > MOST_NAMED => (&all[..3], problems().others.fill([&count(all.len() - 3)])),

@@ -4,6 +4,7 @@ mod browser;
 mod clocks;
 mod disproof;
 mod outdated;
+mod removal;
 mod replica;
 mod stops;
 
@@ -58,7 +59,10 @@ fn words(text: &str) -> Vec<String> {
 
 /// Returns the history in a browser whose list has the nodes `a`, `b` and `c`.
 fn history(replicas: &[&Replica]) -> History {
-    History::of(replicas, &Machines { ids: &words("a b c"), keys: &words("a b c"), find_former: &|_| None })
+    History::of(
+        replicas,
+        &Machines { ids: &words("a b c"), keys: &words("a b c"), find_former: &|_| None, gateways: &words("g") },
+    )
 }
 
 fn fact(incident: &Incident) -> Fact {
@@ -110,16 +114,6 @@ fn a_problem_goes_on_over_a_restart_of_the_only_gateway_or_has_ended_unseen() {
     let incidents = history(&[&only]).incidents;
     assert_eq!((incidents[0].found_at, incidents[1].end), (Some(300_000), Some(End::Unseen)));
     assert_eq!(gaps(&[&only]), [(Unwatched, 120, 300)]);
-}
-
-/// Regression test: a node that stayed dead was down for "at most 18 s".
-#[test]
-fn an_outage_has_not_ended_unseen_if_its_node_has_left_the_list_with_a_restart() {
-    for (nodes, end) in [(vec![0, 2], End::Removed), (vec![0, 1, 2], End::Unseen)] {
-        let mut record = page(&[(Watched, 1, 120), (Down, 100, 120), (Watched, 121, NOW)], 0);
-        record.open[0].nodes = nodes;
-        assert_eq!(history(&[&of_page(record)]).incidents[0].end, Some(end));
-    }
 }
 
 #[test]

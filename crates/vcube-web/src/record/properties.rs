@@ -199,7 +199,10 @@ fn history(story: &Story) -> History {
     };
     let replicas: Vec<_> = gateways.iter().map(replica).collect();
     let names = NAMES.map(str::to_owned);
-    History::of(&replicas.iter().collect::<Vec<_>>(), &Machines { ids: &names, keys: &names, find_former: &|_| None })
+    History::of(
+        &replicas.iter().collect::<Vec<_>>(),
+        &Machines { ids: &names, keys: &names, find_former: &|_| None, gateways: &[] },
+    )
 }
 
 fn in_ms(seconds: &Range<u64>) -> Range<u64> {

@@ -11,10 +11,11 @@ use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::problems::problems;
 use crate::i18n::record::record;
+use crate::i18n::situation::situation;
 use crate::operator::storage::is_episode;
 use crate::operator::words::incident::{lasted, matter, what_failed};
 use crate::operator::words::summary::what_fails;
-use crate::operator::words::{hosts, machine_name, with_article};
+use crate::operator::words::{enumerate, hosts, machine_name, with_article};
 use crate::words::{duration, reason_of_word};
 
 /// Returns the positions in the list of the affected nodes that are still in it, as "0,2".
@@ -30,7 +31,7 @@ fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
         return with_article(&known);
     }
 
-    incident.subject.iter().map(|id| machine_name(id)).collect::<Vec<_>>().join(", ")
+    enumerate(&incident.subject, |id| machine_name(id)).unwrap_or_default()
 }
 
 /// Returns what is or was the matter.
@@ -43,6 +44,9 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
     let nodes = match incident.kind {
         Kind::Gateway => hosts(&incident.subject).unwrap_or_default(),
         _ if incident.subject.is_empty() => record().former_node.to_owned(),
+        _ if incident.unnamed_nodes() > 0 => {
+            format!("{}{}{}", names(incident, urls), situation().and, record().former_node)
+        }
         _ => names(incident, urls),
     };
     match incident.failing() {
@@ -282,6 +286,12 @@ mod tests {
         let ended = Incident { is_beginning_unseen: true, ..incident(Kind::Down, &["a"], 1_000, Some(3_900)) };
         let all = [Incident { end: Some(End::Unseen), ..ended.clone() }, open(ended.clone()), ended];
         assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["3 s", "8 s or more", "2 s or more"]);
+    }
+
+    #[test]
+    fn a_link_has_two_ends_also_when_one_has_left_the_list() {
+        let cut = incident(Kind::LinkCut, &["a"], 1_000, Some(3_900));
+        assert_eq!(english(|| what(&cut, &["a".into()])), "The link between node 0 and a former node was cut");
     }
 
     #[test]
