@@ -94,7 +94,7 @@ pub struct Experience {
     pub blamed_here: BTreeSet<usize>,
     /// The nodes that serve at present, but have failed again and again since then.
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
-    /// The nodes that were failing or unstable when a page could last load a record. It cannot tell whether they still are.
+    /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
 }
 

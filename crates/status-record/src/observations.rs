@@ -44,6 +44,11 @@ impl History {
             }
         }
 
+        let is_undecided = |one: &&Incident| one.may_go_on && matches!(one.kind, Kind::Unstable | Kind::FailingCalls);
+        experience
+            .once_blamed
+            .extend(self.incidents.iter().filter(is_undecided).flat_map(|one| positions.of_subject(one)));
+
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
         experience.failures = self

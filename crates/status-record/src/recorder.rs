@@ -114,11 +114,14 @@ impl Recorder {
 
     /// Continues the incidents that another observer has left open. Nothing is known about the time since.
     pub fn resume(open: impl IntoIterator<Item = Incident>) -> Self {
-        let mut recorder = Self::default();
+        Self::default().continuing(open)
+    }
+
+    pub(crate) fn continuing(mut self, open: impl IntoIterator<Item = Incident>) -> Self {
         for incident in open {
-            recorder.open.insert(incident.topic(), Open { incident, ..Open::default() });
+            self.open.insert(incident.topic(), Open { incident, ..Open::default() });
         }
-        recorder
+        self
     }
 
     pub fn open(&self) -> impl Iterator<Item = &Incident> {

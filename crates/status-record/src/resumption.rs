@@ -1,11 +1,11 @@
 //! What a gateway takes from its own record when it begins another run. Its checks find most problems again within seconds, but not
-//! those that only travellers meet with, or that come and go.
+//! those that only travellers meet with, that come and go, or that a dead node hides.
 
 use failover::Timestamp;
 use monitor::{Failing, Ledger, Monitor};
 
 use crate::incident::{failing_named, read_named};
-use crate::{Entry, Kind};
+use crate::{Entry, Incident, Kind, Recorder};
 
 /// After a longer pause, nothing is continued.
 pub const RESUMED_WITHIN_MS: u64 = 60_000;
@@ -32,4 +32,18 @@ pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) ->
         }
     }
     (monitor, ledger)
+}
+
+/// Returns the recorder for a run with these `keys`. Of the entries that were `open` a moment ago, it continues the cuts of which
+/// one end was away, because nobody can see whether those have ended.
+pub fn resume_recorder(open: &[Entry], keys: &[String], began_ms: u64) -> Recorder {
+    let is_away =
+        |node: &usize| open.iter().any(|entry| Kind::ABSENCES.contains(&entry.kind) && entry.nodes.contains(node));
+    let hidden_cut = |entry: &Entry| match (entry.kind, &entry.nodes[..]) {
+        (Kind::LinkCut, [one, other]) if is_away(one) || is_away(other) => {
+            Some(Incident::new(Kind::LinkCut, vec![keys.get(*one)?.clone(), keys.get(*other)?.clone()], began_ms))
+        }
+        _ => None,
+    };
+    Recorder::new(began_ms).continuing(open.iter().filter_map(hidden_cut))
 }

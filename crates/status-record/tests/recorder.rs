@@ -6,7 +6,7 @@ use monitor::{
     Reply, Sight, Status,
 };
 use serde_json::json;
-use status_record::{Agreement, End, Impact, Incident, Kind, Moment, Recorder};
+use status_record::{Agreement, End, Entry, Impact, Incident, Kind, Moment, Recorder};
 
 /// Returns what has ended in a story in which the node is `u`p or `d`own, or the observer is `h`idden. A digit is the
 /// maintenance that the cluster has announced at that second.
@@ -66,6 +66,16 @@ fn an_incident_that_another_observer_has_left_open_goes_on_or_has_ended_unseen()
     assert_eq!(recorded(resumed(Kind::Down, "a"), "dddddd"), []);
     assert_eq!(recorded(resumed(Kind::Down, "a"), "uu"), [(Kind::Down, 0, Some(End::Unseen))]);
     assert_eq!(recorded(resumed(Kind::Maintenance, "a"), "uu"), [(Kind::Maintenance, 0, Some(End::Unseen))]);
+}
+
+/// Regression test: a link that stayed cut "was cut for at most 27 s", because its gateway had restarted while one end was dead.
+#[test]
+fn a_new_run_continues_a_cut_only_if_one_of_its_ends_is_away() {
+    let entry = |kind, nodes: &[usize]| Entry { kind, nodes: nodes.to_vec(), ..Entry::default() };
+    let open = [entry(Kind::LinkCut, &[0, 1]), entry(Kind::LinkCut, &[0, 2]), entry(Kind::Down, &[1])];
+
+    let recorder = status_record::resume_recorder(&open, &["a", "b", "c"].map(str::to_owned), 7_000);
+    assert!(recorder.open().eq([&Incident::new(Kind::LinkCut, vec!["a".into(), "b".into()], 7_000)]));
 }
 
 #[test]

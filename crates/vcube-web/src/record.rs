@@ -118,10 +118,13 @@ impl Record {
 
     /// Begins a time of watching the `nodes`, each with its key. What was open ends when it was last seen.
     pub fn begin_run(&mut self, nodes: Vec<(String, Machine)>, now: Timestamp) {
-        let (keys, machines) = nodes.into_iter().unzip();
+        let (keys, machines): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
+        let open = self.just_open(&Vec::from_iter(machines.iter().map(|machine| machine.address.clone())), now);
+
         let mut content = locked(&self.content);
+        let began_ms = content.begin_run(machines, self.clock.ms(now));
+        self.recorder = status_record::resume_recorder(&open, &keys, began_ms);
         content.keys = keys;
-        self.recorder = Recorder::new(content.begin_run(machines, self.clock.ms(now)));
     }
 
     pub fn follow(&mut self, review: &Review<'_>) {

@@ -103,7 +103,7 @@ impl Gateway {
         *self = Self {
             monitor,
             ledger,
-            recorder: Recorder::new(calendar_ms(now) + 2),
+            recorder: status_record::resume_recorder(&open, &keys(cluster), calendar_ms(now) + 2),
             clients: std::mem::take(&mut self.clients),
             ended: std::mem::take(&mut self.ended),
             ..Self::start(self.number, cluster, now)

@@ -138,6 +138,10 @@ fn what_only_a_lost_record_had_open_may_go_on_unless_another_gateway_has_seen_it
     assert_eq!((all.len(), undecided), (4, vec![(FailingBookings, 400, 500), (FailingCalls, 400, 500)]));
     assert!(history(&[&lost]).incidents.iter().all(|one| !one.may_go_on), "without any record, they stay open");
 
+    let shared = history(&[&lost, &gateway(&[(Watched, 1, NOW)])]);
+    let observations = shared.observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
+    assert!(matches!(&observations[0], Observation::Bookings(seen) if seen.once_blamed == [1].into()), "no all-clear");
+
     let after_gap = history(&[&lost, &gateway(&[(Watched, 600, NOW)])]).incidents;
     let undecided: Vec<Kind> = after_gap.iter().filter(|one| one.may_go_on).map(|one| one.kind).collect();
     assert_eq!(undecided, [FailingBookings, FailingCalls]);
