@@ -13,7 +13,7 @@ use status_record::Kind;
 
 use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
-use crate::node::identity::{Membership, forget_moved_ids};
+use crate::node::identity::{Membership, forget_foreign_ids, forget_moved_ids};
 use crate::node::{Health, Node, reaches_any};
 use crate::record::{Machine, Record, Review};
 use crate::siblings::{self, Clocks, Latest, Sibling};
@@ -233,6 +233,7 @@ impl Observer {
 
         let mut healths: Vec<Health> = nodes.iter().map(Node::health).collect();
         self.membership.review(&mut healths);
+        forget_foreign_ids(nodes, &healths);
         healths
     }
 

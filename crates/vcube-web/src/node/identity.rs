@@ -63,6 +63,17 @@ pub fn forget_moved_ids(nodes: &[Node]) {
     }
 }
 
+/// Forgets the id at each address that a foreign node has left, so that other gateways do not take it for a difference of the lists.
+pub fn forget_foreign_ids(nodes: &[Node], reviewed: &[Health]) {
+    for (node, _) in nodes.iter().zip(reviewed).filter(|(_, health)| health.facts.is_left_by_foreign_node()) {
+        let mut health = locked(&node.health);
+        // A member may have answered since.
+        if !health.facts.has_passed() {
+            health.last_report.id = None;
+        }
+    }
+}
+
 impl Health {
     /// Returns by what its peers may know the node.
     pub fn listed(&self) -> Listed<'_> {

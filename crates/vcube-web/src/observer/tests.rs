@@ -251,5 +251,6 @@ fn a_dead_member_is_only_down_once_no_other_node_answers_at_its_address() {
         }
         assert_eq!(Vec::from_iter(observer.status().problems.iter().map(|problem| problem.key)), [Key::Absent(1)]);
         assert_eq!(observer.ids()[1], None);
+        assert_eq!(nodes[1].health().last_report.id, None, "other gateways would compare it with theirs");
     }
 }

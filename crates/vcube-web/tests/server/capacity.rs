@@ -68,6 +68,9 @@ async fn one_address_is_refused_before_it_has_every_place_and_the_log_names_it()
     // Regression test: a browser took the refusal of the preflight for a dead node, and asked no other gateway.
     let preflight = [("origin", "http://b.example"), ("access-control-request-method", "POST")];
     assert_eq!(gateway.ask("OPTIONS /node/0/reservations/", &preflight).await.status, 204);
+    // Regression test: `/admin` said that bookings continued, while those that hung had filled the gateway.
+    assert_eq!(gateway.ask("GET /status.json", &[]).await.status, 200);
+    assert_eq!(gateway.ask("GET /status.json?before=1", &[]).await.status, 503);
     // Only Linux has further loopback addresses.
     if cfg!(target_os = "linux") {
         let mut other = gateway.open("127.0.0.2", STREAM).await;
