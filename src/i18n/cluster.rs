@@ -183,8 +183,8 @@ texts! {
             };
         /// The remaining nodes would be exactly a majority.
         stop_leaves_last =
-            "Sans lui, le quorum est conservé, mais le cluster ne supporterait plus aucune autre panne.",
-            "Without it, the cluster keeps its quorum but cannot tolerate another failure.";
+            "Sans lui, le quorum est conservé, mais le cluster pourrait ne plus supporter aucune autre panne.",
+            "Without it, the cluster keeps its quorum but may not tolerate another failure.";
         stop_leaves_none =
             "Sans lui, le quorum peut être perdu, ce qui arrête les réservations.",
             "Without it, the quorum may be lost, which stops bookings.";

@@ -58,8 +58,8 @@ texts! {
             t("Les pages de tous les utilisateurs quittent le {0}. S’il est leader, un autre nœud le devient. Les voyageurs ne remarquent rien. Sa ligne indiquera quand il peut être arrêté."),
             t("Everybody’s pages leave {0}. If it is the leader, another node takes the lead. Travellers notice nothing. Its row will say when it is safe to stop.");
         none_to_spare =
-            "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations s’interrompent.",
-            "If another node fails while it is stopped, bookings stop.";
+            "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations peuvent s’interrompre.",
+            "If another node fails while it is stopped, bookings may stop.";
         /// Value: how many other nodes may fail.
         to_spare: Counted<1> =
             Counted {
@@ -75,6 +75,7 @@ texts! {
         refused: Template<1> =
             t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
             t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First repair the other nodes and their links, or return them to service.");
+        complete_list = "Complétez d’abord la liste des nœuds.", "First complete the list of nodes.";
         /// Value: the nodes with the article that French requires.
         missing: Template<1> = t("On ne peut pas compter sur {0}."), t("{0} cannot be counted on.");
         unknown_id: Template<1> =

@@ -58,13 +58,16 @@ texts! {
         /// It follows the number of nodes that may fail. Value: a number of members.
         unlisted_in_doubt: Counted<1> =
             Counted {
-                one: t("{0} membre absent de la liste n’est pas compté, car cette page ne peut pas le vérifier."),
-                many: t("{0} membres absents de la liste ne sont pas comptés, car cette page ne peut pas les vérifier."),
+                one: t("{0} membre absent de la liste n’est pas compté comme réserve, car cette page ne peut pas le vérifier."),
+                many: t("{0} membres absents de la liste ne sont pas comptés comme réserve, car cette page ne peut pas les vérifier."),
             },
             Counted {
-                one: t("{0} member outside the list is not counted, because this page cannot check it."),
-                many: t("{0} members outside the list are not counted, because this page cannot check them."),
+                one: t("{0} member outside the list is not counted as a spare, because this page cannot check it."),
+                many: t("{0} members outside the list are not counted as spares, because this page cannot check them."),
             };
+        learning: Counted<1> =
+            Counted { one: t("{0} ne vote pas encore"), many: t("{0} ne votent pas encore") },
+            Counted { one: t("{0} does not vote yet"), many: t("{0} do not vote yet") };
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

@@ -34,6 +34,7 @@ texts! {
         no_connection = "connexion refusée ou interrompue", "connection refused or lost";
         no_gateway = "passerelle arrêtée, ou historique manquant\u{a0}: le site était peut-être injoignable", "gateway not running, or its record missing: the site may have been unreachable";
         former_node = "un ancien nœud", "a former node";
+        former_nodes = "deux anciens nœuds", "two former nodes";
         only_here = "vu par ce navigateur seulement", "seen only by this browser";
         time_uncertain = "heure incertaine\u{a0}: l’horloge d’une passerelle était fausse", "time uncertain: a gateway’s clock was wrong";
         end_unseen = "sa fin n’a pas été vue", "its end was not seen";

@@ -355,12 +355,12 @@ impl Driver {
         let dissenting = self.operator.gateways.read().with_other_nodes.clone();
         let (shared, sources) = records.merge(&dissenting);
         let api = self.operator.api;
-        let ids = self.operator.ids();
+        let (ids, site) = (self.operator.ids(), topology::behind_gateway());
         let observations = shared.observations(&ids, sources.last_booking_ms, browser_ms(api), api.now());
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
-            troubled_elsewhere: shared.troubled_beside(&ids, &topology::behind_gateway(), browser_ms(api)),
+            troubled_elsewhere: shared.troubled_beside(&self.operator.status(), &ids, &site, browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()
         };

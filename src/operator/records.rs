@@ -159,7 +159,7 @@ impl Records {
             ids: &topology::behind_gateway(),
             keys: &topology::gateway_keys(),
             find_former: &topology::former_id,
-            gateways: &Vec::from_iter(self.0.iter().map(|record| record.origin.clone())),
+            gateways: &[topology::gateways(), topology::blocked_gateways()].concat(),
         };
 
         let sources = Sources {

@@ -365,6 +365,7 @@ impl Monitor {
         let tracks = &self.tracks.nodes[node];
         let contact = evidence.contact();
         let maintenance = evidence.maintenance();
+        let is_learner = evidence.facts().is_some_and(|facts| facts.is_learner);
         let is_out = maintenance == Some(Maintenance::OutOfService);
 
         let found = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem());
@@ -397,6 +398,7 @@ impl Monitor {
             problems,
             excused,
             maintenance,
+            is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
@@ -419,7 +421,7 @@ impl Monitor {
                 && !tracks.cut_off.is_found()
                 && !may_fail_calls
                 && !has_yet_to_catch_up
-                && !evidence.facts().is_some_and(|facts| facts.is_learner)
+                && !is_learner
                 && !is_out,
         }
     }

@@ -73,6 +73,8 @@ pub struct NodeStatus {
     /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
     pub excused: Vec<Problem>,
     pub maintenance: Option<Maintenance>,
+    /// It receives the log, but does not vote yet.
+    pub is_learner: bool,
     /// Bookings have stopped, and it has no majority.
     pub lacks_majority: bool,
     /// How many committed entries it had not applied when it was last checked.

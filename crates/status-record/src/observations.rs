@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{Experience, FailsAt, Failures, Observation, Recorded};
+use monitor::{Experience, FailsAt, Failures, Key, Observation, Recorded, Status};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -44,10 +44,7 @@ impl History {
             }
         }
 
-        let is_undecided = |one: &&Incident| one.may_go_on && matches!(one.kind, Kind::Unstable | Kind::FailingCalls);
-        experience
-            .once_blamed
-            .extend(self.incidents.iter().filter(is_undecided).flat_map(|one| positions.of_subject(one)));
+        experience.once_blamed.extend(self.undecided_blames().flat_map(|one| positions.of_subject(one)));
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
@@ -90,14 +87,26 @@ impl History {
     }
 
     /// Returns the nodes of the `site` that have an open problem, and that a monitor of the nodes with these `keys` knows nothing about.
-    /// A list without any of the site's nodes may have them all at other addresses, or be that of another cluster.
-    pub fn troubled_beside(&self, keys: &[String], site: &[String], browser_ms: u64) -> Vec<String> {
-        let problems = self.open().filter(|one| one.kind != Kind::Maintenance && !one.kind.is_of_cluster());
+    /// A list without any of the site's nodes may have them all at other addresses, or be that of another cluster. The dead
+    /// are left out if its `status` has them as members that are not in the list.
+    pub fn troubled_beside(&self, status: &Status, keys: &[String], site: &[String], browser_ms: u64) -> Vec<String> {
+        let is_known = |kind: Kind| kind == Kind::Down && status.problem(Key::UnlistedDown).is_some();
+        let is_news = |kind: Kind| kind != Kind::Maintenance && !kind.is_of_cluster() && !is_known(kind);
+        let problems = self.open().filter(|one| is_news(one.kind));
         let troubled: BTreeSet<&String> = failover::sort::collect(problems.flat_map(|one| &one.subject));
         if troubled.is_empty() || !self.is_recent(browser_ms) || !keys.iter().any(|key| site.contains(key)) {
             return Vec::new();
         }
         site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
+    }
+
+    /// Returns the problems that only travellers may have met with, and of which the last word is that of a lost record.
+    fn undecided_blames(&self) -> impl Iterator<Item = &Incident> {
+        let is_latest = |one: &Incident| {
+            !self.incidents.iter().any(|later| later.began > one.began && later.is_about(one.kind, &one.subject))
+        };
+        let blames = self.incidents.iter().filter(|one| matches!(one.kind, Kind::Unstable | Kind::FailingCalls));
+        blames.filter(move |one| one.may_go_on && is_latest(one))
     }
 
     /// Returns whether a record has been loaded lately. Only a gateway would see that travellers are served again.

@@ -121,10 +121,11 @@ impl ServiceControls {
     fn refusal(self, index: usize) -> String {
         let (text, mut others) = (maintenance(), self.operator.status().missing());
         others.retain(|other| *other != index);
-        let rule = text.refused.fill([&node_name(index)]);
         let missing = (!others.is_empty()).then(|| text.missing.sentence([&with_article(&others)]));
-        let reasons = missing.into_iter().chain(doubt_about_unlisted(&self.operator.status()));
-        reasons.chain([rule]).collect::<Vec<_>>().join(" ")
+        let doubt = doubt_about_unlisted(&self.operator.status());
+        let remedy =
+            if doubt.is_some() { text.complete_list.to_owned() } else { text.refused.fill([&node_name(index)]) };
+        missing.into_iter().chain(doubt).chain([remedy]).collect::<Vec<_>>().join(" ")
     }
 
     pub fn is_pending(self, index: usize) -> bool {

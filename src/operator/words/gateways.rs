@@ -1,6 +1,6 @@
 //! What the gateways add to the situation of the nodes.
 
-use monitor::{Key, Status};
+use monitor::Status;
 
 use super::{enumerate, gateways_lost, hosts, machine_name};
 use crate::i18n::maintenance::maintenance;
@@ -26,8 +26,7 @@ impl GatewayTrouble {
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
             say(text.gateways_blocked, &self.blocked),
-            // The summary has a line for a member that is down and not in the list.
-            self.problems_elsewhere().filter(|_| status.problem(Key::UnlistedDown).is_none()),
+            self.problems_elsewhere(),
         ];
 
         let sentence = sentences.into_iter().flatten().collect::<Vec<_>>().join(" ");

@@ -147,6 +147,7 @@ fn statements(status: &Status) -> Vec<String> {
     let others = [
         (texts().irregular, otherwise_well(&[Contact::Doubtful, Contact::Irregular])),
         (texts().coming_back, otherwise_well(&[Contact::Returning])),
+        (problems().learning, status.nodes_where(|node| node.is_learner && node.is_healthy())),
         (planned().is_out, status.nodes_where(|node| node.maintenance.is_some())),
     ];
 
@@ -350,8 +351,14 @@ mod tests {
         assert_eq!(
             told(&status)[2],
             "A single failure may now stop bookings. Do not stop nodes 0 and 1. \
-             1 member outside the list is not counted, because this page cannot check it."
+             1 member outside the list is not counted as a spare, because this page cannot check it."
         );
+    }
+
+    #[test]
+    fn a_learner_is_named_because_it_lowers_the_margin() {
+        let status = changed(well(3), |status| status.nodes[2].is_learner = true);
+        assert_eq!(told(&status)[0], "Bookings continue. Node 2 does not vote yet.");
     }
 
     #[test]

@@ -359,7 +359,7 @@ mod tests {
     fn what_remains_without_a_node_counts_the_failures_that_are_still_tolerated() {
         for (left, expected) in [
             (Remainder::Majority(2), "can tolerate 2 more failures"),
-            (Remainder::Majority(0), "cannot tolerate another failure"),
+            (Remainder::Majority(0), "may not tolerate another failure"),
             (Remainder::NoMajority, "the quorum may be lost"),
             (Remainder::Unchanged, "changes nothing"),
         ] {

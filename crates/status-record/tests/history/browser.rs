@@ -196,7 +196,7 @@ fn a_stop_names_a_node_that_has_returned_only_when_it_is_over() {
 #[test]
 fn a_problem_of_a_node_that_the_list_of_the_browser_lacks_counts_while_its_record_is_recent() {
     let troubled = |record: &Replica, listed: &str, second: u64| {
-        history(&[record]).troubled_beside(&words(listed), &words("a b c"), second * 1_000)
+        history(&[record]).troubled_beside(&monitor::Status::default(), &words(listed), &words("a b c"), second * 1_000)
     };
     let with = |fact| gateway(&[(Watched, 1, NOW), fact]);
 

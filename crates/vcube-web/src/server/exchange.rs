@@ -30,7 +30,7 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     // A browser reports a refused preflight like a dead node, and would never see the 503 that sends it to another gateway.
     let is_preflight = origin.is_some() && cors::is_preflight(&head);
     // Bookings that hang fill a gateway, and only its record tells operators of them. The earlier pages of that are large.
-    let asks_for_record = uri.path() == status_record::PATH && uri.query().is_none();
+    let asks_for_record = exchange.is_first && uri.path() == status_record::PATH && uri.query().is_none();
     let is_served = exchange.is_admitted || ((is_preflight || asks_for_record) && body.is_end_stream());
     let body = if is_served { request::read(&head, body).await } else { Err(Failure::Busy) };
     let is_last = exchange.is_last || body.is_err();

@@ -65,6 +65,8 @@ pub struct Exchange {
     visitor: Arc<Visitor>,
     /// Whether the connection has a place. If not, the request has to be refused.
     pub is_admitted: bool,
+    /// Whether the connection has had no other request.
+    pub is_first: bool,
     /// Whether the connection should end with this response.
     pub is_last: bool,
 }
@@ -102,8 +104,14 @@ impl Drop for Visit {
 impl Visitor {
     pub fn begin_exchange(self: &Arc<Self>) -> Exchange {
         self.update(|state| {
+            let is_first = state.exchanges == 0 && !state.has_been_served;
             state.exchanges += 1;
-            Exchange { visitor: self.clone(), is_admitted: state.admission.is_admitted(), is_last: state.is_leaving }
+            Exchange {
+                visitor: self.clone(),
+                is_admitted: state.admission.is_admitted(),
+                is_first,
+                is_last: state.is_leaving,
+            }
         })
     }
 

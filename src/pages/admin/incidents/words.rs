@@ -43,6 +43,7 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
 
     let nodes = match incident.kind {
         Kind::Gateway => hosts(&incident.subject).unwrap_or_default(),
+        _ if incident.unnamed_nodes() == 2 => record().former_nodes.to_owned(),
         _ if incident.subject.is_empty() => record().former_node.to_owned(),
         _ if incident.unnamed_nodes() > 0 => {
             format!("{}{}{}", names(incident, urls), situation().and, record().former_node)
@@ -292,6 +293,10 @@ mod tests {
     fn a_link_has_two_ends_also_when_one_has_left_the_list() {
         let cut = incident(Kind::LinkCut, &["a"], 1_000, Some(3_900));
         assert_eq!(english(|| what(&cut, &["a".into()])), "The link between node 0 and a former node was cut");
+        assert_eq!(
+            english(|| what(&Incident { subject: Vec::new(), ..cut.clone() }, &[])),
+            "The link between two former nodes was cut"
+        );
     }
 
     #[test]

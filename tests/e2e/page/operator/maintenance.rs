@@ -180,7 +180,7 @@ async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follow
     browser.wait_for_text("[data-testid=cluster-status]", "3 of 3").await;
 
     let line = format!(r#""maintenance": ["{}"]"#, cluster.url(0));
-    let risk = "If another node fails while it is stopped, bookings stop. This backend cannot hand over*";
+    let risk = "If another node fails while it is stopped, bookings may stop. This backend cannot hand over*";
     let take_out = ["Take node 0 out of service", "Write this line*", &line, risk, "The other nodes answer, but*"];
     let give_back = ["Return node 0 to service", "Write this line*", r#""maintenance": []"#];
     for (button, steps, expected) in [

@@ -52,7 +52,7 @@ async fn the_drawing_has_the_tests_and_replays_a_message(browser: &Browser, lead
 }
 
 async fn a_transfer_names_its_cost_and_can_be_declined(browser: &Browser, leader: usize) {
-    let remainder = "Without it, the cluster keeps its quorum but cannot tolerate another failure.";
+    let remainder = "Without it, the cluster keeps its quorum but may not tolerate another failure.";
     shows(browser, "[data-testid=without-node]", &[remainder; 3]).await;
     shows(browser, "[data-testid=elect-refusal]", &only(leader, "Already the leader.", "")).await;
     yields(browser, "[data-testid=elect]", &attribute("aria-disabled"), &only(leader, "true", "")).await;
