@@ -41,6 +41,7 @@ impl Severity {
             Contact::Lost | Contact::Doubtful | Contact::Irregular => Self::Degraded,
             Contact::Returning => Self::Recovering,
             Contact::Unchecked => Self::Checking,
+            Contact::Steady if node.is_learner => Self::Recovering,
             Contact::Steady if status.are_bookings_in_doubt() => Self::Checking,
             Contact::Steady => Self::Ok,
         });

@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 
 use super::headline::{Headline, HeadlineWords};
+use crate::config::topology;
 use crate::i18n::config::{config_text, language, unavailable_text};
 use crate::i18n::template::isolated;
 use crate::operator::clock::ProblemClock;
@@ -74,8 +75,9 @@ fn tell_trouble_with_file(list: SiteList, notices: NoticeStore) {
         on_cleanup(move || notices.withdraw(&words));
     });
 
+    let has_blocked_gateway = Memo::new(|_| !topology::blocked_gateways().is_empty());
     Effect::new(move |_| {
-        if list.has_blocked_gateway() {
+        if has_blocked_gateway.get() {
             untrack(|| notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page));
         }
     });

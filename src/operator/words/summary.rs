@@ -359,6 +359,7 @@ mod tests {
     fn a_learner_is_named_because_it_lowers_the_margin() {
         let status = changed(well(3), |status| status.nodes[2].is_learner = true);
         assert_eq!(told(&status)[0], "Bookings continue. Node 2 does not vote yet.");
+        assert_eq!(Severity::of(&status), Severity::Recovering);
     }
 
     #[test]

@@ -20,9 +20,8 @@ struct Servers {
     gateways: Vec<String>,
 }
 
-/// Watches for refusals until the current owner is cleaned up. Returns whether a gateway has been left out.
-pub(super) fn watch(api: ApiService, settings: SettingsStore, notices: NoticeStore) -> ReadSignal<bool> {
-    let (has_blocked_gateway, set_has_blocked_gateway) = signal(false);
+/// Watches for refusals until the current owner is cleaned up.
+pub(super) fn watch(api: ApiService, settings: SettingsStore, notices: NoticeStore) {
     let at_start = Servers::of(settings);
 
     let listener = window_event_listener_untyped("securitypolicyviolation", move |event| {
@@ -42,12 +41,9 @@ pub(super) fn watch(api: ApiService, settings: SettingsStore, notices: NoticeSto
             notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page);
         } else {
             use_nodes(api, &settings.now().nodes);
-            set_has_blocked_gateway.set(true);
         }
     });
     on_cleanup(move || listener.remove());
-
-    has_blocked_gateway
 }
 
 /// Returns the origin that a violation names, unless the policy only reports it.

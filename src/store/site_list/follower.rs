@@ -50,7 +50,6 @@ pub(crate) struct SiteList {
     /// Asks for a read.
     wake: StoredValue<Notify, LocalStorage>,
     trouble: RwSignal<Option<Trouble>>,
-    has_blocked_gateway: ReadSignal<bool>,
     /// The id of each machine that a gateway does not list, and when it last said so. A new list ends the doubt, because the page
     /// may have asked by a name that was outdated.
     in_doubt: RwSignal<BTreeMap<Arc<str>, Timestamp>>,
@@ -74,6 +73,7 @@ impl SiteList {
             has_file: file != Config::default(),
         };
         let notices = expect_context();
+        blocked_origins::watch(api, settings, notices);
         let list = Self {
             api,
             settings,
@@ -81,7 +81,6 @@ impl SiteList {
             state: StoredValue::new(state),
             wake: StoredValue::new_local(Notify::default()),
             trouble: RwSignal::default(),
-            has_blocked_gateway: blocked_origins::watch(api, settings, notices),
             in_doubt: RwSignal::default(),
         };
 
@@ -111,11 +110,6 @@ impl SiteList {
 
     pub fn trouble(self) -> Option<Trouble> {
         self.trouble.get()
-    }
-
-    /// Returns whether the site has a gateway that this page may use only after a reload.
-    pub fn has_blocked_gateway(self) -> bool {
-        self.has_blocked_gateway.get()
     }
 
     /// Returns whether the gateways disagree about the machine with this id, and tracks that.

@@ -31,7 +31,11 @@ fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
         return with_article(&known);
     }
 
-    enumerate(&incident.subject, |id| machine_name(id)).unwrap_or_default()
+    let name = |id: &String| match urls.iter().position(|url| **url == **id) {
+        Some(position) => with_article(&[position]),
+        None => machine_name(id),
+    };
+    enumerate(&incident.subject, name).unwrap_or_default()
 }
 
 /// Returns what is or was the matter.
