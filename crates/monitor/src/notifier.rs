@@ -128,15 +128,7 @@ impl Notifier {
 
         // Nobody was told of what a page has found only while it opened, which may have been its own slow start.
         let was_first_look = |known: &Known| known.is_assumed_told && known.last_seen < self.started + OPENS_WITHIN;
-        // A node gets no all-clear while the record that has blamed it is lost, which must not silence its next fault.
-        let was_long_ago = |known: &Known| {
-            matches!(problem.key, Key::FailingCalls(_) | Key::Unstable(_))
-                && problem.is_exact
-                && problem.since >= known.last_seen + STABLE_AFTER
-        };
-        let is_another =
-            |known: &Known| (was_first_look(known) && problem.since > known.last_seen) || was_long_ago(known);
-        if self.known.get(&problem.key).is_some_and(is_another) {
+        if self.known.get(&problem.key).is_some_and(|known| was_first_look(known) && problem.since > known.last_seen) {
             self.known.remove(&problem.key);
         }
 

@@ -9,6 +9,9 @@ use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{History, Incident, Kind, OPEN, Positions};
 
+/// For this time, a node that only a lost record has blamed gets no all-clear. Without one, its next fault raises no alert.
+const UNDECIDED_FOR_MS: u64 = 600_000;
+
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
     /// showed `last_booking_ms` when a booking last succeeded.
@@ -44,7 +47,7 @@ impl History {
             }
         }
 
-        experience.once_blamed.extend(self.undecided_blames().flat_map(|one| positions.of_subject(one)));
+        experience.once_blamed.extend(self.undecided_blames(now_ms).flat_map(|one| positions.of_subject(one)));
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
@@ -101,12 +104,14 @@ impl History {
     }
 
     /// Returns the problems that only travellers may have met with, and of which the last word is that of a lost record.
-    fn undecided_blames(&self) -> impl Iterator<Item = &Incident> {
+    fn undecided_blames(&self, now_ms: u64) -> impl Iterator<Item = &Incident> {
         let is_latest = |one: &Incident| {
             !self.incidents.iter().any(|later| later.began > one.began && later.is_about(one.kind, &one.subject))
         };
         let blames = self.incidents.iter().filter(|one| matches!(one.kind, Kind::Unstable | Kind::FailingCalls));
-        blames.filter(move |one| one.may_go_on && is_latest(one))
+        blames.filter(move |one| {
+            one.may_go_on && now_ms.saturating_sub(one.span().end) < UNDECIDED_FOR_MS && is_latest(one)
+        })
     }
 
     /// Returns whether a record has been loaded lately. Only a gateway would see that travellers are served again.

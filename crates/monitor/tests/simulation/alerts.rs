@@ -205,21 +205,6 @@ fn a_node_has_no_all_clear_because_the_record_that_blamed_it_can_no_longer_be_lo
 }
 
 #[test]
-fn a_node_that_has_had_no_all_clear_is_told_again_if_it_fails_after_more_than_a_minute() {
-    let blamed = Experience { failing_nodes: [(1, Failing::Bookings)].into(), ..Experience::default() };
-    let unheard = Experience { once_blamed: [1].into(), ..Experience::default() };
-
-    for (pause, alerts) in [(40, (1, 0)), (80, (2, 0))] {
-        let mut page = with(&[]);
-        for (experience, seconds) in [(&blamed, 20), (&unheard, pause), (&blamed, 20)] {
-            page.hear(vec![Observation::Bookings(experience.clone())]);
-            page.pass(seconds);
-        }
-        assert_eq!(page.told(Key::FailingCalls(1)), alerts, "after {pause} s");
-    }
-}
-
-#[test]
 fn the_site_is_back_only_when_a_node_answers() {
     let mut page = with(&[]);
     page.cluster.defects.extend([0, 1, 2].map(|node| (node, Killed)));

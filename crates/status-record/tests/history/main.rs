@@ -139,8 +139,11 @@ fn what_only_a_lost_record_had_open_may_go_on_unless_another_gateway_has_seen_it
     assert!(history(&[&lost]).incidents.iter().all(|one| !one.may_go_on), "without any record, they stay open");
 
     let shared = history(&[&lost, &gateway(&[(Watched, 1, NOW)])]);
-    let observations = shared.observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
-    assert!(matches!(&observations[0], Observation::Bookings(seen) if seen.once_blamed == [1].into()), "no all-clear");
+    let withholds_all_clear = |second: u64| {
+        let observations = shared.observations(&words("a b c"), None, second * 1_000, Timestamp::ZERO);
+        matches!(&observations[0], Observation::Bookings(seen) if seen.once_blamed == [1].into())
+    };
+    assert_eq!([1_099, 1_100].map(withholds_all_clear), [true, false]);
 
     let after_gap = history(&[&lost, &gateway(&[(Watched, 600, NOW)])]).incidents;
     let undecided: Vec<Kind> = after_gap.iter().filter(|one| one.may_go_on).map(|one| one.kind).collect();
