@@ -5,6 +5,7 @@
 
 mod account;
 mod excuses;
+mod outage;
 mod repetitions;
 mod shutout;
 
@@ -16,12 +17,13 @@ use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
-use crate::{Bookings, Failing, Failures, Leader, Status};
+use crate::{Bookings, Failing, FailsAt, Failures, Leader, Status};
 pub use account::{Account, Standing, Verdict};
 pub(crate) use excuses::has_other_problem;
 use excuses::{
     Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_stop, nodes_to_try, reports_quorum,
 };
+use outage::Outage;
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
@@ -129,6 +131,7 @@ pub struct Ledger {
     are_gateways_parted: bool,
     reads: FailedReads,
     shutout: Shutout,
+    outage: Outage,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
     /// When the latest booking was sent that has succeeded: through any gateway, and through this one.
@@ -333,7 +336,9 @@ impl Ledger {
 
         self.streak.review(self.failed_everywhere, now);
         self.explained.review(self.failed_everywhere, now);
-        let failures = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
+        let found = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
+        let furthest = self.streak.last().map(|at| (FailsAt::Booking, at)).or_else(|| self.shutout.furthest());
+        let failures = self.outage.follow(found, furthest, succeeded_at, now);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
         Experience {

@@ -23,7 +23,7 @@ pub struct Failures {
 }
 
 /// How far travellers get.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FailsAt {
     /// The gateway that they use finds a stop, which the others do not. Only a page knows that, from their records.
     Gateway,
@@ -73,6 +73,11 @@ impl Streak {
     /// Returns when the first of them has failed.
     pub fn since(&self) -> Option<Timestamp> {
         (self.attempts > 0).then_some(self.first)
+    }
+
+    /// Returns when the last of them has failed.
+    pub fn last(&self) -> Option<Timestamp> {
+        (self.attempts > 0).then_some(self.last)
     }
 
     /// Returns the time from the first of them to the last.

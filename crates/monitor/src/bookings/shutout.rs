@@ -138,6 +138,11 @@ impl Shutout {
         })
     }
 
+    /// Returns the last step at which every node turns travellers away, and when that last happened.
+    pub fn furthest(&self) -> Option<(FailsAt, Timestamp)> {
+        Read::ALL.into_iter().rev().find_map(|read| Some((FailsAt::Read(read), self.kinds[read].streak.last()?)))
+    }
+
     /// Returns the problem, if there is one.
     pub fn failures(&self, succeeded_at: Option<Timestamp>) -> Option<Failures> {
         let read = Read::ALL.into_iter().find(|read| self.kinds[*read].is_problem())?;

@@ -1,7 +1,8 @@
 //! What a gateway concludes from the reads that precede a booking.
 
 use monitor::{
-    Bookings, Experience, Failing, Fault, Key, Ledger, Observation, Read, ReadAttempt, ReadOutcome, Status, Step,
+    Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Observation, Read, ReadAttempt, ReadOutcome, Status,
+    Step,
 };
 
 use crate::cluster::Defect::{CannotReach, Killed};
@@ -141,6 +142,36 @@ fn what_failed_before_a_restart_of_the_gateway_is_over_when_that_kind_is_served(
         ledger.resume_shutout(failed, 3, second(10));
         count(&mut ledger, &page, 11, (0, Read::Departures, ReadOutcome::Served));
         assert_eq!(ledger.review(second(11)).failures.is_some(), goes_on);
+    }
+}
+
+/// Regression test: one outage was listed as three, and "Bookings continue" stood in between.
+#[test]
+fn an_outage_goes_on_while_travellers_fail_at_the_next_step_and_ends_if_they_do_not() {
+    let page = after(0, &[]);
+    for (seats, expected) in
+        [(ReadOutcome::Failed, Some((second(1), FailsAt::Read(Read::Seats)))), (ReadOutcome::Served, None)]
+    {
+        let mut ledger = Ledger::default();
+        let mut failures = None;
+        for at in 1..=25 {
+            let reads = if at <= 20 {
+                vec![(Read::Departures, ReadOutcome::Failed)]
+            } else {
+                vec![(Read::Departures, ReadOutcome::Served), (Read::Seats, seats)]
+            };
+            ledger.count(&[], page.status(), second(at));
+            for (kind, outcome) in reads {
+                let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
+                (0..3).for_each(|node| ledger.count_read(node, read, page.status(), second(at)));
+            }
+            failures = ledger.review(second(at)).failures;
+            assert!(failures.is_some() || !(15..25).contains(&at), "at {at} s");
+        }
+        assert_eq!(failures.map(|failures| (failures.since, failures.at)), expected);
+
+        ledger.hear_of_success(second(26));
+        assert_eq!(ledger.review(second(26)).failures, None);
     }
 }
 
