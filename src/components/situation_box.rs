@@ -44,7 +44,7 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
     let is_headline = operator.select(move |now| operator.gateways().is_the_only_trouble(now));
     let also_lost = move || lost.get().filter(|_| !is_headline.get()).map(|lost| lost + " ");
     let title = operator.select(move |now| match lost.get().filter(|_| is_headline.get()) {
-        Some(lost) if operator.gateways().lacks_record() => lost,
+        Some(lost) if operator.gateways().may_hide_failures() => lost,
         Some(lost) => after_bookings(now, &lost),
         None => summary::title(now, &|problem| clock.lasted(problem)),
     });

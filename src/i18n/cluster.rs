@@ -197,6 +197,7 @@ texts! {
         refused_cut =
             "Touché par une coupure\u{a0}: il pourrait perdre l’élection.",
             "Affected by a link failure: it might lose the election.";
+        refused_learner = "Ne vote pas encore.", "Does not vote yet.";
         refused_apart = "Isolé de la majorité.", "Isolated from the majority.";
         refused_at_risk =
             "Le cluster n’a aucun nœud de réserve sur lequel compter\u{a0}: une élection mettrait le quorum en danger.",

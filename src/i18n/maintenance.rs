@@ -147,6 +147,12 @@ texts! {
         records_advice =
             "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur, sans cache.",
             "This page would not see bookings fail. Check that /status.json reaches this browser, and is not cached.";
+        gateways_full: Counted<1> =
+            Counted { one: t("La passerelle {0} est saturée et refuse des visiteurs."), many: t("Les passerelles {0} sont saturées et refusent des visiteurs.") },
+            Counted { one: t("Gateway {0} is full, and turns visitors away."), many: t("Gateways {0} are full, and turn visitors away.") };
+        full_advice =
+            "Cherchez «\u{a0}refused with 503\u{a0}» dans son journal, qui indique quoi changer.",
+            "Find “refused with 503” in its log, which says what to change.";
         gateways_blocked: Counted<1> =
             Counted { one: t("Cette page ne voit pas la nouvelle passerelle {0}."), many: t("Cette page ne voit pas les nouvelles passerelles {0}.") },
             Counted { one: t("This page does not see the new gateway {0}."), many: t("This page does not see the new gateways {0}.") };

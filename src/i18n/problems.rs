@@ -94,6 +94,7 @@ texts! {
             Counted { one: t("Nœuds en état de marche\u{a0}: {0}/{1}."), many: t("Nœuds en état de marche\u{a0}: {0}/{1}.") },
             Counted { one: t("{0} of {1} nodes is working."), many: t("{0} of {1} nodes are working.") };
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
+        intercepted = "Autre chose répond à la place des nœuds.", "Something else answers in place of the nodes.";
         no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";
         /// Value: a number of nodes.
         others: Template<1> = t("{0} autres"), t("{0} others");

@@ -9,8 +9,8 @@ texts! {
         were_failing = "Les réservations échouaient", "Bookings were failing";
         /// Value: a duration.
         failing_for: Template<1> =
-            t("Les réservations échouent\u{a0}: aucune n’a abouti depuis {0}"),
-            t("Bookings are failing: none has succeeded for {0}");
+            t("Les réservations échouent depuis {0}"),
+            t("Bookings are failing, and have been for {0}");
         failed_in_a_row: Template<1> = t("{0} tentatives de suite ont échoué."), t("{0} attempts in a row have failed.");
         cannot_load_departures = "Les voyageurs ne peuvent pas charger les départs.", "Travellers cannot load the departures.";
         cannot_load_seats = "Les voyageurs ne peuvent pas charger les places.", "Travellers cannot load the seats.";

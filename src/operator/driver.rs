@@ -200,7 +200,9 @@ impl Driver {
         }
 
         let (lost, blocked) = (api.client().unreachable_gateways(), topology::blocked_gateways());
-        publish(self.operator.gateways, GatewayTrouble { lost, blocked, ..self.operator.gateways.get() });
+        if self.operator.gateways.with(|known| known.lost != lost || known.blocked != blocked) {
+            self.operator.gateways.update(|known| (known.lost, known.blocked) = (lost, blocked));
+        }
     }
 
     fn sight(self) -> Sight {
@@ -360,6 +362,7 @@ impl Driver {
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
+            full: records.full(),
             troubled_elsewhere: shared.troubled_beside(&self.operator.status(), &ids, &site, browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()

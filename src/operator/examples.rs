@@ -2,10 +2,13 @@
 
 #![cfg(test)]
 
-use monitor::{Advice, Bookings, FailsAt, Fault, Key, Problem, Remedy, Sight, Status, Subject};
+use monitor::{
+    Advice, Bookings, FailsAt, Fault, Key, Monitor, NodeFacts, Observation, Problem, Remedy, Sight, Status, Subject,
+};
 
 use super::matrix::scene::Scene;
 use crate::api_service::Timestamp;
+use crate::api_service::failover::HealthReport;
 use crate::i18n::{Lang, speaking};
 
 pub fn well(nodes: usize) -> Status {
@@ -23,6 +26,17 @@ pub fn with_dead(nodes: usize, dead: &[usize]) -> Status {
 
 pub fn offline(has_network: bool) -> Status {
     changed(well(3), |status| status.sight = Sight::Offline { has_network })
+}
+
+/// Returns the status while a limiter answers the checks of all three nodes.
+pub fn intercepted() -> Status {
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+    let mut facts = NodeFacts::default();
+    for now in (1..20).map(|second| Timestamp::from_millis(second * 1_000)) {
+        facts.record_check(Ok(&HealthReport::default()), now, now);
+        monitor.handle((0..3).map(|node| Observation::Node(node, facts.throttled_at(Some(now)))), now);
+    }
+    monitor.status().clone()
 }
 
 pub fn failing_bookings() -> Status {

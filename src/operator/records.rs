@@ -82,6 +82,11 @@ impl Records {
         self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
     }
 
+    /// Returns the origins of the gateways that say that they turn visitors away.
+    pub fn full(&self) -> Vec<String> {
+        self.current().filter(|(_, page)| page.is_full).map(|(origin, _)| origin.clone()).collect()
+    }
+
     /// Returns for each gateway whose record says so whether it reaches any node.
     pub fn reach(&self) -> BTreeMap<String, bool> {
         self.current().filter_map(|(origin, page)| Some((origin.clone(), page.reaches_node?))).collect()
@@ -159,7 +164,6 @@ impl Records {
             ids: &topology::behind_gateway(),
             keys: &topology::gateway_keys(),
             find_former: &topology::former_id,
-            gateways: &[topology::gateways(), topology::blocked_gateways()].concat(),
         };
 
         let sources = Sources {

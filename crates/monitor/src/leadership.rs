@@ -43,6 +43,8 @@ pub enum Obstacle {
     /// It does not answer, or is no member.
     Silent,
     Leads,
+    /// It does not vote yet.
+    Learner,
     /// Not every node has been checked.
     Unchecked,
     /// It has no contact with the majority.
@@ -99,6 +101,9 @@ impl Status {
         let candidate = candidate.ok_or(Obstacle::Silent)?;
         if self.leading() == Some(node) {
             return Err(Obstacle::Leads);
+        }
+        if candidate.is_learner {
+            return Err(Obstacle::Learner);
         }
 
         let may_fail = self.may_fail().ok_or(Obstacle::Unchecked)?;

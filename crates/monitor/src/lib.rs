@@ -26,6 +26,7 @@
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
 //! | `bookings::excuses` | which known problems account for them |
+//! | `bookings::outage` | when failures at several steps are one problem |
 //! | `bookings::shutout` | when travellers do not get as far as an attempt |
 //! | `reads` | which nodes fail what a traveller has to do before booking |
 //! | `advice` | what to do about each problem, and in which order |
@@ -74,8 +75,8 @@ pub use notifier::{Alert, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Sight};
 pub use pace::{Attention, Pace};
 pub use policy::{
-    ANSWERS_WITHIN, ASK_CLOSELY, FAILING_ATTEMPTS, GATEWAY_FINDS_WITHIN, MOST_ASKED, RECONNECTS_WITHIN, SHORTEST_SLEEP,
-    SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
+    ANSWERS_WITHIN, ASK_CLOSELY, FAILING_ATTEMPTS, FAILING_IS_FORGOTTEN_AFTER, GATEWAY_FINDS_WITHIN, MOST_ASKED,
+    RECONNECTS_WITHIN, SHORTEST_SLEEP, SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
 };
 pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
 pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome, Step};

@@ -171,8 +171,9 @@ impl Monitor {
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
         }
-        if self.lookout.is_first_look() {
-            // A stop from before a gap that is not found again has been over for some of that time.
+        if self.lookout.is_first_look() || self.stop(&diagnosis).is_refuted_by_record() {
+            // A stop from before a gap that is not found again has been over for some of that time. One that the gateways refute may
+            // never have been real.
             self.tracks.stopped.finish_clearing();
         }
         if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {

@@ -293,6 +293,12 @@ impl Status {
         self.nodes.iter().filter(|node| node.answers()).count()
     }
 
+    /// Returns whether all that answers is something else than the nodes, such as a limiter.
+    pub fn is_intercepted(&self) -> bool {
+        let mut answering = self.nodes.iter().filter(|node| node.answers()).peekable();
+        answering.peek().is_some() && answering.all(|node| node.is_check_intercepted && !node.reports_quorum)
+    }
+
     /// Returns how many different nodes answer. The proxy of a dead one may ask another.
     pub fn reached(&self) -> usize {
         self.answering().saturating_sub(self.counted_twice())

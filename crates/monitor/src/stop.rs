@@ -22,7 +22,7 @@ pub struct Stop<'a> {
 impl Stop<'_> {
     pub fn finding(&self) -> Finding {
         match self.by_checks() {
-            _ if self.disproved_at().is_some() => Finding::Absent,
+            _ if self.disproved_at().is_some() || self.is_left_to_gateways() => Finding::Absent,
             Finding::Unknown if self.agrees_with_record() => Finding::Certain(Fault::Stopped),
             finding if self.awaits_next_booking(finding) => Finding::Unknown,
             finding => finding,
@@ -71,10 +71,16 @@ impl Stop<'_> {
     /// erring nodes, but not their own word about the majority.
     pub fn disproved_at(&self) -> Option<Timestamp> {
         let booked_at = self.tracks.experience.telling_success()?;
-        let may_have_majority =
-            self.may_only_fail_checks() || self.diagnosis.witnesses().any(|node| !self.denies_quorum(node));
+        let may_have_majority = self.may_only_fail_checks()
+            || self.is_left_to_gateways()
+            || self.diagnosis.witnesses().any(|node| !self.denies_quorum(node));
         let made_at = self.tracks.experience.sent_at.unwrap_or(booked_at);
         (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
+    }
+
+    /// Returns whether the gateways have no stop, and have seen such a booking.
+    pub fn is_refuted_by_record(&self) -> bool {
+        self.tracks.by_gateways.is_some() && !self.tracks.is_recorded(Key::Stopped) && self.disproved_at().is_some()
     }
 
     /// Returns whether bookings were succeeding until a moment ago, so that the next one may disprove a stop.
@@ -97,6 +103,12 @@ impl Stop<'_> {
             return self.diagnosis.lost_node_at().is_some_and(|at| self.lookout.now.since(at) < RECORD_ARRIVES_WITHIN);
         }
         experience.succeeded_at.is_some_and(is_recent)
+    }
+
+    /// Returns whether none of a page's nodes answers, while the gateways reach further ones and have no stop.
+    fn is_left_to_gateways(&self) -> bool {
+        let reach_others = self.tracks.by_gateways.as_ref().is_some_and(|recorded| recorded.reaches_others);
+        reach_others && !self.diagnosis.any_answers && !self.tracks.is_recorded(Key::Stopped)
     }
 
     /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes

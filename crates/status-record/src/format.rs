@@ -37,6 +37,9 @@ pub struct Page {
     /// Whether any node answers this gateway; `None` until its checks have shown that. Earlier versions do not say.
     #[serde(default)]
     pub reaches_node: Option<bool>,
+    /// It has just turned a visitor away for lack of connections. Earlier versions do not say.
+    #[serde(default)]
+    pub is_full: bool,
     /// When a booking last succeeded through this gateway.
     pub last_booking: Option<u64>,
     /// When a booking last succeeded through any gateway that this one has heard since its start. Earlier versions do not say.

@@ -63,7 +63,7 @@ impl History {
             let is_new =
                 |topic: &&Topic| !witnesses[..place].iter().any(|earlier| earlier.incidents.contains_key(*topic));
             for topic in witness.incidents.keys().filter(is_new) {
-                incidents.extend(merge(topic, &witnesses, &watched, machines.gateways));
+                incidents.extend(merge(topic, &witnesses, &watched));
             }
         }
         // The run that would refute an older stop may not have been loaded.
@@ -205,9 +205,10 @@ impl History {
                 |one: &Incident| one.gateway.is_some() && (one.is_open() || widened(one.span()).contains(&own.began));
             return match own.kind {
                 Kind::FailingBookings => self.incidents.iter().any(is_that_stop),
-                // The page's gateway has had that stop too, and has heard of bookings at one that reaches the nodes.
+                // Only the page misses these nodes, or its gateway too, which has heard of bookings at one that reaches them.
                 Kind::Stopped => {
-                    !own.subject.is_empty() && own.subject.iter().all(|node| self.reached_elsewhere.contains(node))
+                    let is_reached = |node| self.in_sight.contains(node) || self.reached_elsewhere.contains(node);
+                    !own.subject.is_empty() && own.subject.iter().all(is_reached)
                 }
                 _ => false,
             };

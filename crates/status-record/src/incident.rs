@@ -155,6 +155,8 @@ pub struct Incident {
     pub is_beginning_unseen: bool,
     /// It was open when the record of its gateway was last loaded, and ends there only because no other record has it.
     pub may_go_on: bool,
+    /// For how long the gateways have seen it, if it has ended while none ran. The next run may only know it by another name.
+    pub seen_for_ms: Option<u64>,
     /// Since when it was seen without a gap, if it was there already when somebody began to watch.
     pub found_at: Option<u64>,
     /// Its gateway's clock was in doubt, so it may have happened at another time.
@@ -212,7 +214,7 @@ pub enum End {
     Reset,
     /// Its node was taken off the list.
     Removed,
-    /// It ended while nobody watched, so its end is an upper bound.
+    /// It was no longer found after a time in which nobody watched.
     Unseen,
 }
 

@@ -14,7 +14,7 @@ use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 const SEEN_AFTER_MS: u64 = 1_000;
 
 /// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
-pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans, gateways: &[String]) -> Vec<Incident> {
+pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
     let unrefuted = unrefuted_times(topic, witnesses);
     let mut accounts: Vec<&Incident> = Vec::new();
     let mut lockouts = Vec::new();
@@ -49,7 +49,7 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans, gatew
 
     let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
     let mut incidents: Vec<Incident> = incidents.collect();
-    for incident in incidents.iter_mut().filter(|one| has_ended_by_removal(one, witnesses, gateways)) {
+    for incident in incidents.iter_mut().filter(|one| has_ended_by_removal(one, witnesses)) {
         incident.end = Some(End::Removed);
     }
     if topic.0 == Kind::Stopped {
@@ -64,18 +64,10 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans, gatew
     incidents
 }
 
-/// Returns whether the site has gone on without a machine of an incident at its end. Its problem may last.
-fn has_ended_by_removal(incident: &Incident, witnesses: &[Witness], gateways: &[String]) -> bool {
-    let Some(end) = incident.ended.filter(|_| !incident.kind.is_of_cluster()) else { return false };
-
-    // No record says when a gateway, or a node without a name, has left.
-    let is_unseen = incident.end == Some(End::Unseen);
-    if incident.kind == Kind::Gateway {
-        return is_unseen && !incident.subject.iter().any(|origin| gateways.contains(origin));
-    }
-    if incident.unnamed_nodes() > 0 {
-        return is_unseen;
-    }
+/// Returns whether the site has gone on without a node of an incident at its end. Its problem may last.
+fn has_ended_by_removal(incident: &Incident, witnesses: &[Witness]) -> bool {
+    let is_of_nodes = !incident.kind.is_of_cluster() && incident.kind != Kind::Gateway;
+    let Some(end) = incident.ended.filter(|_| is_of_nodes) else { return false };
 
     let next_runs = || witnesses.iter().filter_map(|witness| witness.runs.iter().find(|run| run.span.end > end));
     next_runs().any(|run| run.span.contains(&end)) && next_runs().all(|run| !run.watches(&incident.subject))
@@ -129,13 +121,16 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let ended = Some(span.end).filter(|end| *end != OPEN);
     // Of an incident that lasts, the present counts.
     let current: Vec<&Incident> = accounts.iter().copied().filter(|one| one.is_open() || ended.is_some()).collect();
-    let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
+    let last_gap = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last();
+    let watched_again = last_gap.as_ref().map(|gap| gap.end);
+    let unseen_end = last_gap.filter(|gap| Some(gap.end) == ended);
     Some(Incident {
         subject: subject(best, accounts),
         began: span.start,
         is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
         ended,
-        end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
+        end: unseen_end.is_some().then_some(End::Unseen),
+        seen_for_ms: unseen_end.map(|gap| gap.start.saturating_sub(span.start)),
         may_go_on: ended.is_some_and(|end| may_go_on(end, accounts)),
         found_at: watched_again.filter(|at| *at < span.end),
         is_time_uncertain: is_time_uncertain(&span, accounts),

@@ -3,14 +3,11 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{Experience, FailsAt, Failures, Key, Observation, Recorded, Status};
+use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, Status};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{History, Incident, Kind, OPEN, Positions};
-
-/// For this time, a node that only a lost record has blamed gets no all-clear. Without one, its next fault raises no alert.
-const UNDECIDED_FOR_MS: u64 = 600_000;
 
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
@@ -25,8 +22,7 @@ impl History {
         let now_ms = browser_ms.saturating_add_signed(self.ahead_ms);
         let ago = |ms: u64| now.saturating_sub(Duration::from_millis(ms));
         let positions = Positions::of(keys);
-
-        let is_recent = self.is_recent(browser_ms);
+        let is_recent = self.is_recent(now_ms);
 
         let mut recorded = Recorded { read_at: now, ..Recorded::default() };
         let mut experience = Experience::default();
@@ -36,7 +32,7 @@ impl History {
             recorded.problems.extend(incident.kind.problem(&nodes).map(|key| (key, since)));
             match (incident.kind, &nodes[..]) {
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
-                (Kind::Unstable | Kind::FailingCalls, _) if !is_recent => experience.once_blamed.extend(nodes),
+                (Kind::Unstable | Kind::FailingCalls, _) if !is_recent => {}
                 (Kind::Unstable, &[node]) => experience.unstable_nodes.extend([(node, since)]),
                 // A page has its own `config.json`, and another may have a forgotten entry.
                 (Kind::Maintenance, _) if !incident.is_probed => recorded.out_of_service.extend(nodes),
@@ -59,6 +55,7 @@ impl History {
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
+        recorded.reaches_others = self.reaches_nodes_beside(keys);
         recorded.present.extend(self.present_nodes(keys, now_ms));
 
         for cut in &self.recurring_links {
@@ -97,26 +94,38 @@ impl History {
         let is_news = |kind: Kind| kind != Kind::Maintenance && !kind.is_of_cluster() && !is_known(kind);
         let problems = self.open().filter(|one| is_news(one.kind));
         let troubled: BTreeSet<&String> = failover::sort::collect(problems.flat_map(|one| &one.subject));
-        if troubled.is_empty() || !self.is_recent(browser_ms) || !keys.iter().any(|key| site.contains(key)) {
+        let is_recent = self.is_recent(browser_ms.saturating_add_signed(self.ahead_ms));
+        if troubled.is_empty() || !is_recent || !keys.iter().any(|key| site.contains(key)) {
             return Vec::new();
         }
         site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
     }
 
-    /// Returns the problems that only travellers may have met with, and of which the last word is that of a lost record.
+    /// Returns whether a gateway reaches a node that a list with these `keys` lacks. One without any watched node may be that of
+    /// another cluster.
+    fn reaches_nodes_beside(&self, keys: &[String]) -> bool {
+        let listed = keys.iter().filter(|key| self.in_sight.contains(*key)).count();
+        self.in_sight.len() > listed && keys.iter().any(|key| self.watched_nodes.contains_key(key))
+    }
+
+    /// Returns the problems that only travellers may have met with, and of which the last word is that of a lost record. Their nodes
+    /// get no all-clear, and so no alert for their next fault either. Beside a record that loads, that is limited in time.
     fn undecided_blames(&self, now_ms: u64) -> impl Iterator<Item = &Incident> {
         let is_latest = |one: &Incident| {
             !self.incidents.iter().any(|later| later.began > one.began && later.is_about(one.kind, &one.subject))
         };
         let blames = self.incidents.iter().filter(|one| matches!(one.kind, Kind::Unstable | Kind::FailingCalls));
-        blames.filter(move |one| {
-            one.may_go_on && now_ms.saturating_sub(one.span().end) < UNDECIDED_FOR_MS && is_latest(one)
+        blames.filter(move |one| match one.ended {
+            None => !self.is_recent(now_ms),
+            Some(end) => {
+                let age = Duration::from_millis(now_ms.saturating_sub(end));
+                one.may_go_on && age < FAILING_IS_FORGOTTEN_AFTER && is_latest(one)
+            }
         })
     }
 
     /// Returns whether a record has been loaded lately. Only a gateway would see that travellers are served again.
-    fn is_recent(&self, browser_ms: u64) -> bool {
-        let now_ms = browser_ms.saturating_add_signed(self.ahead_ms);
+    fn is_recent(&self, now_ms: u64) -> bool {
         self.unheard_since.is_none_or(|at| now_ms.saturating_sub(at) < FINDS_ALL_WITHIN_MS)
     }
 

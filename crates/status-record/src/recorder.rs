@@ -295,7 +295,9 @@ impl Recorder {
             return None;
         }
         if !open.is_in_sight {
-            return Some((moment.now_ms, Some(End::Unseen)));
+            // What a new run rules out at its first look has not been there in that run.
+            let is_first_look = moment.now_ms < self.began_ms + FINDS_ALL_WITHIN_MS;
+            return Some((if is_first_look { self.began_ms } else { moment.now_ms }, Some(End::Unseen)));
         }
 
         // Without a success, bookings are known to have failed only until the last attempt.

@@ -14,8 +14,6 @@ pub struct Machines<'a> {
     pub keys: &'a [String],
     /// Returns the id of a machine that has left the list, by its name or its key.
     pub find_former: &'a dyn Fn(&str) -> Option<String>,
-    /// The origins of the gateways.
-    pub gateways: &'a [String],
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -34,16 +34,14 @@ pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) ->
     (monitor, ledger)
 }
 
-/// Returns the recorder for a run with these `keys`. Of the entries that were `open` a moment ago, it continues the cuts of which
-/// one end was away, because nobody can see whether those have ended.
+/// Returns the recorder for a run with these `keys`. Of the entries that were `open` a moment ago, it continues those about the network
+/// between the nodes, which a dead node or a stop may hide from the new run.
 pub fn resume_recorder(open: &[Entry], keys: &[String], began_ms: u64) -> Recorder {
-    let is_away =
-        |node: &usize| open.iter().any(|entry| Kind::ABSENCES.contains(&entry.kind) && entry.nodes.contains(node));
-    let hidden_cut = |entry: &Entry| match (entry.kind, &entry.nodes[..]) {
-        (Kind::LinkCut, [one, other]) if is_away(one) || is_away(other) => {
-            Some(Incident::new(Kind::LinkCut, vec![keys.get(*one)?.clone(), keys.get(*other)?.clone()], began_ms))
-        }
-        _ => None,
+    let continued = |entry: &Entry| {
+        entry.kind.problem(&entry.nodes)?;
+        let subject = entry.nodes.iter().map(|node| keys.get(*node).cloned()).collect::<Option<_>>()?;
+        Some(Incident::new(entry.kind, subject, began_ms))
     };
-    Recorder::new(began_ms).continuing(open.iter().filter_map(hidden_cut))
+    let of_network = open.iter().filter(|entry| matches!(entry.kind, Kind::LinkCut | Kind::CutOff));
+    Recorder::new(began_ms).continuing(of_network.filter_map(continued))
 }

@@ -13,9 +13,9 @@ use status_record::Kind;
 
 use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
-use crate::node::identity::{Membership, forget_foreign_ids, forget_moved_ids};
+use crate::node::identity::{Membership, forget_moved_ids};
 use crate::node::{Health, Node, reaches_any};
-use crate::record::{Machine, Record, Review};
+use crate::record::{LastRun, Machine, Record, Review};
 use crate::siblings::{self, Clocks, Latest, Sibling};
 use crate::{clock, locked, maintenance};
 use words::Log;
@@ -67,13 +67,11 @@ impl Run {
     }
 
     /// Continues what the run before had found, if that has ended a moment ago.
-    fn resume(&mut self, record: &Record, nodes: &[Node], now: Timestamp) {
-        let addresses: Vec<String> = nodes.iter().map(|node| node.upstream.address.to_string()).collect();
-        let open = record.just_open(&addresses, now);
+    fn resume(&mut self, LastRun { open, ended }: LastRun, nodes: &[Node], now: Timestamp) {
         for node in open.iter().filter(|entry| entry.kind == Kind::Maintenance).flat_map(|entry| &entry.nodes) {
             nodes[*node].note_maintenance(true);
         }
-        (self.monitor, self.ledger) = status_record::resume(&open, record.watched_until(now), nodes.len(), now);
+        (self.monitor, self.ledger) = status_record::resume(&open, ended, nodes.len(), now);
     }
 
     fn observe(
@@ -177,8 +175,7 @@ impl Observer {
             }
             let before = std::mem::replace(&mut self.run, Run::new(nodes));
             if let Some(record) = &mut self.record {
-                self.run.resume(record, nodes, now);
-                record.begin_run(nodes.iter().map(machine).collect(), now);
+                self.run.resume(record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
             }
             // Another gateway may resume failures that this one has seen end.
             if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
@@ -230,11 +227,7 @@ impl Observer {
         if self.status().problem(Key::UnlistedDown).is_some() {
             forget_moved_ids(nodes);
         }
-
-        let mut healths: Vec<Health> = nodes.iter().map(Node::health).collect();
-        self.membership.review(&mut healths);
-        forget_foreign_ids(nodes, &healths);
-        healths
+        self.membership.review(nodes)
     }
 
     /// Returns the attempts since the last review.

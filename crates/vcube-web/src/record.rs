@@ -38,6 +38,13 @@ pub struct Record {
     writer: Option<Writer>,
 }
 
+/// What a new run may continue.
+pub struct LastRun {
+    /// What was open at its end, if that was a moment ago. The nodes are positions in the new list.
+    pub open: Vec<Entry>,
+    pub ended: Timestamp,
+}
+
 /// One review of the observer.
 pub struct Review<'a> {
     pub status: &'a Status,
@@ -99,32 +106,25 @@ impl Record {
         adjustment == Adjustment::Step
     }
 
-    /// Returns when the last run ended.
-    pub fn watched_until(&self, now: Timestamp) -> Timestamp {
-        let paused_ms = self.clock.ms(now).saturating_sub(locked(&self.content).watched_until());
-        now.saturating_sub(Duration::from_millis(paused_ms))
-    }
-
     /// Returns when a booking last succeeded through this gateway, also in an earlier process, if the steady clock has a time for that.
     pub fn last_booking(&self, now: Timestamp) -> Option<Timestamp> {
         let age_ms = self.clock.ms(now).checked_sub(locked(&self.content).last_booking()?)?;
         now.as_millis().checked_sub(age_ms).map(Timestamp::from_millis)
     }
 
-    /// Returns what was open when the last run ended, if that was a moment ago. Its nodes are positions among these `addresses`.
-    pub fn just_open(&self, addresses: &[String], now: Timestamp) -> Vec<Entry> {
-        locked(&self.content).just_open(addresses, self.clock.ms(now))
-    }
-
     /// Begins a time of watching the `nodes`, each with its key. What was open ends when it was last seen.
-    pub fn begin_run(&mut self, nodes: Vec<(String, Machine)>, now: Timestamp) {
+    pub fn begin_run(&mut self, nodes: Vec<(String, Machine)>, now: Timestamp) -> LastRun {
         let (keys, machines): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
-        let open = self.just_open(&Vec::from_iter(machines.iter().map(|machine| machine.address.clone())), now);
-
+        let now_ms = self.clock.ms(now);
         let mut content = locked(&self.content);
-        let began_ms = content.begin_run(machines, self.clock.ms(now));
+
+        let open = content.just_open(&Vec::from_iter(machines.iter().map(|machine| machine.address.clone())), now_ms);
+        let paused = Duration::from_millis(now_ms.saturating_sub(content.watched_until()));
+
+        let began_ms = content.begin_run(machines, now_ms);
         self.recorder = status_record::resume_recorder(&open, &keys, began_ms);
         content.keys = keys;
+        LastRun { open, ended: now.saturating_sub(paused) }
     }
 
     pub fn follow(&mut self, review: &Review<'_>) {
@@ -355,14 +355,16 @@ mod tests {
 
     #[test]
     fn what_was_open_is_continued_for_a_minute_and_stays_with_its_address() {
-        let record = record();
-        let open = vec![Entry { kind: Kind::Unstable, nodes: vec![1], ..Entry::default() }];
-        locked(&record.content).update(open, Vec::new(), Attempts::default(), BEGAN_MS);
-        let nodes = |address: &str, at| {
-            Vec::from_iter(record.just_open(&[address.into()], second(at)).into_iter().map(|entry| entry.nodes))
+        let last_run = |address: &str, at| {
+            let mut record = record();
+            let open = vec![Entry { kind: Kind::Unstable, nodes: vec![1], ..Entry::default() }];
+            locked(&record.content).update(open, Vec::new(), Attempts::default(), BEGAN_MS);
+            let machine = Machine { name: None, address: address.into(), id: None };
+            record.begin_run(vec![(address.into(), machine)], second(at))
         };
+        let nodes = |address, at| Vec::from_iter(last_run(address, at).open.into_iter().map(|entry| entry.nodes));
 
         assert_eq!([nodes("b", 59), nodes("c", 59), nodes("b", 60)], [vec![vec![0]], vec![vec![]], vec![]]);
-        assert_eq!(record.watched_until(second(59)), second(0));
+        assert_eq!(last_run("b", 59).ended, second(0));
     }
 }

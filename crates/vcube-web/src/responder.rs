@@ -97,7 +97,7 @@ impl Responder {
             "/healthz" => state(StatusCode::OK, "ok".into()),
             "/readyz" => Box::pin(self.probe(shared, Probe::Ready, "ready")).await,
             "/health" => Box::pin(self.probe(shared, Probe::Health, "ok")).await,
-            status_record::PATH => Box::pin(publish::respond(&shared.observer, &head)).await,
+            status_record::PATH => Box::pin(publish::respond(&shared.observer, shared.places.is_full(), &head)).await,
             siblings::REPORT_PATH => {
                 let latest_bookings = locked(&shared.observer).latest_bookings();
                 let clocks = locked(&shared.observer).clocks();

@@ -21,6 +21,7 @@ impl GatewayTrouble {
         let sentences = [
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
+            say(text.gateways_full, &self.full),
             stopped.map(|host| record().stopped_at_gateway.fill([&host])),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
@@ -42,6 +43,8 @@ impl GatewayTrouble {
     pub fn advice(&self) -> &'static str {
         if !self.with_other_nodes.is_empty() {
             maintenance().same_nodes_advice
+        } else if !self.full.is_empty() {
+            maintenance().full_advice
         } else if !self.lost.is_empty() {
             situation().gateway_advice
         } else if !self.without_nodes.is_empty() {
@@ -55,15 +58,21 @@ impl GatewayTrouble {
         }
     }
 
-    /// Returns whether bookings may fail at a gateway without this page hearing of it.
-    pub fn lacks_record(&self) -> bool {
+    /// Returns whether travellers may fail at a gateway without this page hearing of it.
+    pub fn may_hide_failures(&self) -> bool {
+        self.lacks_record() || !self.full.is_empty()
+    }
+
+    fn lacks_record(&self) -> bool {
         self.are_records_unreadable || !self.withholding.is_empty() || !self.blocked.is_empty()
     }
 
-    /// Returns whether they are all that is wrong.
+    /// Returns whether they are all that is wrong. A full one answers this page in place of the nodes.
     pub fn is_the_only_trouble(&self, status: &Status) -> bool {
         let lists = [&self.lost, &self.without_nodes, &self.with_other_nodes, &self.troubled_elsewhere];
-        (lists.iter().any(|list| !list.is_empty()) || self.lacks_record()) && Severity::of(status) == Severity::Ok
+        let hides_nodes = !self.full.is_empty() && status.is_intercepted() && status.problems.is_empty();
+        (lists.iter().any(|list| !list.is_empty()) || self.may_hide_failures())
+            && (Severity::of(status) == Severity::Ok || hides_nodes)
     }
 
     /// Returns how grave the situation of nodes and gateways together is.
@@ -78,7 +87,7 @@ impl GatewayTrouble {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::operator::examples::{english, failing_bookings, offline, well, with_dead};
+    use crate::operator::examples::{english, failing_bookings, intercepted, offline, well, with_dead};
 
     fn every_trouble() -> GatewayTrouble {
         GatewayTrouble {
@@ -118,6 +127,20 @@ mod tests {
                 "A problem concerns /node/2, which this browser’s list lacks. \
                  To see what to do, complete the list in the settings."
             ]
+        );
+    }
+
+    /// Regression test: only the nodes were named, as "not responding normally", and nothing was advised.
+    #[test]
+    fn a_full_gateway_is_the_situation_also_if_it_answers_in_place_of_the_nodes() {
+        let trouble = GatewayTrouble { full: vec!["https://b".into()], ..GatewayTrouble::default() };
+        assert_eq!(
+            [well(3), intercepted(), with_dead(3, &[2])].map(|status| trouble.is_the_only_trouble(&status)),
+            [true, true, false]
+        );
+        assert_eq!(
+            english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice())),
+            "Gateway b is full, and turns visitors away. Find “refused with 503” in its log, which says what to change."
         );
     }
 

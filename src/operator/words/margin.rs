@@ -11,7 +11,10 @@ pub fn margin(status: &Status) -> Option<String> {
     let text = texts();
     match status.bookings {
         Bookings::No => return None,
-        Bookings::Unknown if status.reports_quorum => return Some(with_needed(problems().unconfirmed, status)),
+        Bookings::Unknown if status.reports_quorum || status.is_intercepted() => {
+            return Some(with_needed(problems().unconfirmed, status));
+        }
+        Bookings::Yes if status.is_intercepted() => return Some(with_needed(evidence().next_may_stop, status)),
         // The nodes that would report it may not have answered yet.
         Bookings::Unknown if !status.is_checked() || status.answering() == 0 => return None,
         Bookings::Unknown => return Some(with_needed(problems().untold, status)),
@@ -21,7 +24,9 @@ pub fn margin(status: &Status) -> Option<String> {
 
     let missing = status.missing();
     let are_all_gone = missing.iter().all(|node| status.nodes[*node].is_gone());
+    // Only a node that answers says how large the cluster is.
     let are_all_down = are_all_gone
+        && status.answering() > 0
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     let may_fail = status.may_fail()?;
     let doubt = doubt_about_unlisted(status);

@@ -54,6 +54,9 @@ pub fn tally(status: &Status) -> String {
     if Severity::of(status) <= Severity::Stopped {
         return texts().reached.fill([&count(status.reached()), &total]);
     }
+    if status.is_intercepted() {
+        return problems().intercepted.to_owned();
+    }
     // "0 of 3 nodes are healthy" would seem to contradict bookings that continue, and "0 answer" another cluster that does.
     if !status.is_outsider && (!status.reports_quorum || status.working() == 0) {
         return problems().answering.of(status.reached()).fill([&count(status.reached()), &total]);
@@ -231,7 +234,7 @@ mod tests {
     use super::*;
     use crate::api_service::failover::{Duration, Maintenance};
     use crate::operator::examples::{
-        changed, english, failing_bookings, offline, problem, well, with_dead, with_problems,
+        changed, english, failing_bookings, intercepted, offline, problem, well, with_dead, with_problems,
     };
 
     const SLOW: Fault = Fault::Slow(Duration::from_secs(2));
@@ -286,7 +289,7 @@ mod tests {
         assert_eq!(
             told(&failing_bookings()),
             [
-                "Bookings are failing: none has succeeded for 9 s",
+                "Bookings are failing, and have been for 9 s",
                 "3 of 3 nodes can be reached.",
                 "",
                 "Bookings are failing · 3/3"
@@ -342,6 +345,14 @@ mod tests {
             told(&untold)[..3],
             ["All nodes answer", "3 of 3 nodes answer.", "They do not report whether bookings are possible."]
         );
+    }
+
+    /// Regression test: the nodes were said to answer and not to report, while only a full gateway answered.
+    #[test]
+    fn what_answers_in_place_of_the_nodes_is_not_taken_for_them() {
+        let [_, tally, why, _] = told(&intercepted());
+        assert_eq!(tally, "Something else answers in place of the nodes.");
+        assert!(why.starts_with("Bookings cannot be confirmed."), "{why}");
     }
 
     #[test]

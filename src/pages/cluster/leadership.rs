@@ -259,6 +259,7 @@ fn reason(text: &ClusterText, refusal: Refusal) -> String {
     match refusal {
         Refusal::Busy => text.refused_busy,
         Refusal::Cluster(Obstacle::Leads) => text.leads_already,
+        Refusal::Cluster(Obstacle::Learner) => text.refused_learner,
         Refusal::Cluster(Obstacle::Silent) => text.refused_silent,
         Refusal::Unsupported => text.unsupported,
         Refusal::Cluster(Obstacle::Unchecked) => text.refused_waiting,
@@ -372,6 +373,7 @@ mod tests {
     fn each_obstacle_has_a_reason_of_its_own() {
         for (obstacle, expected) in [
             (Obstacle::Silent, "Not responding"),
+            (Obstacle::Learner, "Does not vote"),
             (Obstacle::Unchecked, "Waiting"),
             (Obstacle::Cut, "link failure"),
             (Obstacle::Apart, "Isolated"),

@@ -204,14 +204,14 @@ fn a_member_that_cannot_be_asked_about_its_links_is_no_spare() {
 }
 
 #[test]
-fn a_learner_is_no_spare_until_it_votes() {
+fn a_learner_is_no_spare_and_is_not_asked_to_lead_until_it_votes() {
     let mut observer = Observer::start();
     let margins = [Role::Learner, Role::Follower].map(|role| {
         observer.nodes[2].health.role = Some(role);
         observer.pass(20);
-        observer.status().may_fail()
+        (observer.status().may_fail(), observer.status().can_lead(2))
     });
-    assert_eq!(margins, [Some(0), Some(1)]);
+    assert_eq!(margins, [(Some(0), Err(monitor::Obstacle::Learner)), (Some(1), Ok(()))]);
 }
 
 /// Regression test: it "failed health checks, but served calls".
@@ -336,6 +336,38 @@ fn a_node_is_not_down_if_the_gateways_have_not_missed_it_long_after_the_page_has
 
         assert_eq!(observer.status().problems[0].fault.is_unreachable(), !is_down);
     }
+}
+
+/// Regression test: a browser whose own list had one dead node said "Bookings stopped", while everybody booked at the others.
+#[test]
+fn the_death_of_all_listed_nodes_is_no_stop_while_the_gateways_reach_others_and_have_none() {
+    for (reaches_others, problems, is_stopped) in
+        [(true, vec![], false), (true, vec![Key::Stopped], true), (false, vec![], true)]
+    {
+        let mut observer = Observer::settled();
+        let on_record = Recorded { reaches_others, ..crate::page::recorded(&problems) };
+        observer.monitor.handle([Observation::Recorded(Some(on_record))], observer.now);
+        observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+        observer.pass(15);
+
+        assert_eq!(observer.status().is_stopped(), is_stopped);
+    }
+}
+
+/// Regression test: "Bookings have been stopped for 58 s" appeared when a page reached the nodes again, although all had booked.
+#[test]
+fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    observer.pass(15);
+    let booked = monitor::Experience { succeeded_at: Some(observer.now), ..monitor::Experience::default() };
+    let record = [Observation::Recorded(Some(Recorded::default())), Observation::Bookings(booked)];
+    observer.monitor.handle(record, observer.now);
+    assert!(observer.status().is_stopped());
+
+    observer.nodes.iter_mut().for_each(|node| node.failure = None);
+    observer.pass(1);
+    assert!(!observer.status().is_stopped());
 }
 
 #[test]

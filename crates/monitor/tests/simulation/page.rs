@@ -279,7 +279,7 @@ impl Page {
             }
         }
 
-        let machines = Machines { ids: &keys, keys: &[], find_former: &|_| None, gateways: &[] };
+        let machines = Machines { ids: &keys, keys: &[], find_former: &|_| None };
         self.history = History::of(&Vec::from_iter(self.replicas.values()), &machines);
         &self.history
     }

@@ -209,3 +209,24 @@ fn a_problem_of_a_node_that_the_list_of_the_browser_lacks_counts_while_its_recor
     failing.lose();
     assert_eq!([NOW + 11, NOW + 12].map(|second| troubled(&failing, "a c", second)), [words("b"), vec![]]);
 }
+
+#[test]
+fn a_page_is_told_that_the_gateways_reach_further_nodes_only_if_it_lists_one_of_theirs() {
+    let history = history(&[&of_page(of_three_nodes(page(&[(Watched, 1, NOW)], 0)))]);
+    let is_told = |listed: &str| {
+        let observations = history.observations(&words(listed), None, NOW * 1_000, failover::Timestamp::ZERO);
+        observations.iter().any(|one| matches!(one, monitor::Observation::Recorded(Some(all)) if all.reaches_others))
+    };
+    assert_eq!(["a", "a b c", "x"].map(is_told), [true, false, false]);
+}
+
+/// Regression test: "Bookings stopped, ongoing" stood beside "Last booking: 1 s ago" in a browser with too short a timeout.
+#[test]
+fn an_open_stop_of_the_browser_is_not_listed_while_a_gateway_reaches_the_nodes_that_it_misses() {
+    let stop = Incident::new(Stopped, words("a b"), 900_000);
+    let is_listed = |facts: &[Fact]| {
+        let history = history(&[&of_page(of_three_nodes(page(facts, 0)))]);
+        history.with_browser(std::slice::from_ref(&stop)).open().any(|one| one.kind == Stopped)
+    };
+    assert_eq!([is_listed(&[(Watched, 1, NOW)]), is_listed(&[(Watched, 1, NOW), (Down, 900, NOW)])], [false, true]);
+}

@@ -59,10 +59,7 @@ fn words(text: &str) -> Vec<String> {
 
 /// Returns the history in a browser whose list has the nodes `a`, `b` and `c`.
 fn history(replicas: &[&Replica]) -> History {
-    History::of(
-        replicas,
-        &Machines { ids: &words("a b c"), keys: &words("a b c"), find_former: &|_| None, gateways: &words("g") },
-    )
+    History::of(replicas, &Machines { ids: &words("a b c"), keys: &words("a b c"), find_former: &|_| None })
 }
 
 fn fact(incident: &Incident) -> Fact {

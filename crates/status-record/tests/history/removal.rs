@@ -1,4 +1,4 @@
-//! Incidents of machines that leave the site while the only gateway restarts. They may last, so "at most" would be false.
+//! Incidents of machines that leave the site while the only gateway restarts. They may last.
 
 use super::*;
 
@@ -27,22 +27,17 @@ fn it_has_still_ended_by_removal_when_the_node_is_listed_again() {
     assert_eq!(end(record), Some(End::Removed));
 }
 
+/// Regression test: "at most 20 s" was said of faults that went on behind another, under another name, or off the list.
 #[test]
-fn the_same_holds_for_a_node_without_a_name_for_either_end_of_a_link_and_for_a_gateway() {
-    let with = |kind, nodes: &[usize], gateway: Option<&str>| {
-        let mut record = restarted(kind, &[0, 2]);
-        record.ended[0] = Entry { nodes: nodes.to_vec(), gateway: gateway.map(Into::into), ..record.ended[0].clone() };
-        end(record)
-    };
-
-    let removed = [
-        with(Down, &[], None),
-        with(LinkCut, &[0], None),
-        with(LinkCut, &[0, 1], None),
-        with(Gateway, &[], Some("old")),
-    ];
-    assert_eq!(removed, [Some(End::Removed); 4]);
-    assert_eq!([with(LinkCut, &[0, 2], None), with(Gateway, &[], Some("g"))], [Some(End::Unseen); 2]);
+fn whatever_ends_with_a_restart_is_known_to_have_lasted_until_the_gateway_stopped() {
+    for kind in [Down, LinkCut, CutOff, UnlistedDown, Gateway] {
+        assert_eq!(
+            history(&[&of_page(restarted(kind, &[0, 1, 2]))]).incidents[0].seen_for_ms,
+            Some(20_000),
+            "{kind:?}"
+        );
+    }
+    assert_eq!(history(&[&gateway(&[(Watched, 1, NOW), (Down, 100, 120)])]).incidents[0].seen_for_ms, None);
 }
 
 /// Regression test: a browser listed the cut twice, once as "The link between node 0".

@@ -76,12 +76,7 @@ fn an_incident_stays_with_its_machine_whatever_the_list_of_its_gateway() {
 fn a_machine_that_has_left_the_list_is_found_by_its_key_or_its_name() {
     let open = vec![Entry { kind: Stopped, nodes: vec![0, 1], former: words("Lyon"), ..Entry::default() }];
     let replica = of_page(Page { keys: words("gone key"), open, ..Page::default() });
-    let machines = Machines {
-        ids: &words("id"),
-        keys: &words("key"),
-        find_former: &|name| Some(name.to_uppercase()),
-        gateways: &[],
-    };
+    let machines = Machines { ids: &words("id"), keys: &words("key"), find_former: &|name| Some(name.to_uppercase()) };
 
     assert_eq!(History::of(&[&replica], &machines).incidents[0].subject, words("GONE id LYON"));
 }

@@ -14,16 +14,19 @@ pub struct Membership {
 }
 
 impl Membership {
-    /// Marks the nodes that have last named another cluster. The last answer of one that is down is dropped, because its address may
-    /// be that of a dead member.
-    pub fn review(&mut self, healths: &mut [Health]) {
-        let are_foreign = self.find_foreign(healths);
-        for (health, is_foreign) in healths.iter_mut().zip(are_foreign) {
+    /// Returns the health of each node, with whether it has last named another cluster. The last answer of such a one is dropped
+    /// once it is down, because its address may be that of a dead member.
+    pub fn review(&mut self, nodes: &[Node]) -> Vec<Health> {
+        let mut healths: Vec<Health> = nodes.iter().map(Node::health).collect();
+        let are_foreign = self.find_foreign(&healths);
+        for ((node, health), is_foreign) in nodes.iter().zip(&mut healths).zip(are_foreign) {
             health.facts = health.facts.foreign(is_foreign);
             if health.facts.is_left_by_foreign_node() {
                 health.last_report = Report::default();
+                forget_id(node);
             }
         }
+        healths
     }
 
     /// In a tie, no node can be counted on.
@@ -58,19 +61,16 @@ pub fn forget_moved_ids(nodes: &[Node]) {
             health.facts.has_passed() && told.id == known.id && told.cluster_id == known.cluster_id
         };
         if known.id.is_some() && nodes.iter().any(tells_same) {
-            locked(&node.health).last_report.id = None;
+            forget_id(node);
         }
     }
 }
 
-/// Forgets the id at each address that a foreign node has left, so that other gateways do not take it for a difference of the lists.
-pub fn forget_foreign_ids(nodes: &[Node], reviewed: &[Health]) {
-    for (node, _) in nodes.iter().zip(reviewed).filter(|(_, health)| health.facts.is_left_by_foreign_node()) {
-        let mut health = locked(&node.health);
-        // A member may have answered since.
-        if !health.facts.has_passed() {
-            health.last_report.id = None;
-        }
+/// Forgets the id of a node that was down, unless it has answered since. Other gateways compare their lists by it.
+fn forget_id(node: &Node) {
+    let mut health = locked(&node.health);
+    if !health.facts.has_passed() {
+        health.last_report.id = None;
     }
 }
 

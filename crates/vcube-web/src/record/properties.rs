@@ -199,10 +199,7 @@ fn history(story: &Story) -> History {
     };
     let replicas: Vec<_> = gateways.iter().map(replica).collect();
     let names = NAMES.map(str::to_owned);
-    History::of(
-        &replicas.iter().collect::<Vec<_>>(),
-        &Machines { ids: &names, keys: &names, find_former: &|_| None, gateways: &[] },
-    )
+    History::of(&replicas.iter().collect::<Vec<_>>(), &Machines { ids: &names, keys: &names, find_former: &|_| None })
 }
 
 fn in_ms(seconds: &Range<u64>) -> Range<u64> {

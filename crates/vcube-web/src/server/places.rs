@@ -24,6 +24,8 @@ const RESERVED: usize = 10;
 const FEW: usize = 100;
 /// The minimum time between two lines about the limit in the log.
 const WARN_EVERY: Duration = Duration::from_secs(10);
+/// For this time after a refusal, the gateway counts as full. That outlasts the pause between two rounds of `/admin`.
+const FULL_FOR: Duration = Duration::from_secs(15);
 
 pub struct Places {
     limit: usize,
@@ -41,6 +43,7 @@ struct Book {
     idle: BTreeMap<Ticket, Arc<Visitor>>,
     last_ticket: Ticket,
     refused: u64,
+    refused_at: Option<Instant>,
     warned_at: Option<Instant>,
 }
 
@@ -106,6 +109,11 @@ impl Places {
         Usage { limit: self.limit, taken: book.taken, open: book.open.len(), refused: book.refused }
     }
 
+    /// Returns whether a connection or a call has just been refused.
+    pub fn is_full(&self) -> bool {
+        locked(&self.book).refused_at.is_some_and(|at| at.elapsed() < FULL_FOR)
+    }
+
     pub fn visitors(&self) -> Vec<Arc<Visitor>> {
         locked(&self.book).open.values().cloned().collect()
     }
@@ -141,6 +149,7 @@ impl Book {
 
     fn refuse(&mut self, limit: usize, client: Option<IpAddr>) {
         self.refused += 1;
+        self.refused_at = Some(Instant::now());
         if self.warned_at.is_some_and(|warned_at| warned_at.elapsed() < WARN_EVERY) {
             return;
         }

@@ -53,6 +53,7 @@ async fn at_the_limit_idle_connections_make_room_and_streams_go_on() {
 async fn one_address_is_refused_before_it_has_every_place_and_the_log_names_it() {
     let node = streaming().await;
     let gateway = Running::start(&format!("--node http://{node} --max-connections 20 --origin http://b.example"));
+    assert!(gateway.ask("GET /status.json", &[]).await.text.contains(r#""isFull":false"#));
     let mut streams = Vec::new();
     for _ in 0..9 {
         let mut stream = gateway.open("127.0.0.1", STREAM).await;
@@ -69,7 +70,7 @@ async fn one_address_is_refused_before_it_has_every_place_and_the_log_names_it()
     let preflight = [("origin", "http://b.example"), ("access-control-request-method", "POST")];
     assert_eq!(gateway.ask("OPTIONS /node/0/reservations/", &preflight).await.status, 204);
     // Regression test: `/admin` said that bookings continued, while those that hung had filled the gateway.
-    assert_eq!(gateway.ask("GET /status.json", &[]).await.status, 200);
+    assert!(gateway.ask("GET /status.json", &[]).await.text.contains(r#""isFull":true"#));
     assert_eq!(gateway.ask("GET /status.json?before=1", &[]).await.status, 503);
     // Only Linux has further loopback addresses.
     if cfg!(target_os = "linux") {

@@ -145,9 +145,13 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     facts.join(" · ")
 }
 
-/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning or it may go on, an upper one if it
-/// was found to be over, and no bound if both hold.
+/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning, or the gateways did not see its
+/// end. It is an upper one if this browser has found it to be over, and no bound if its beginning is unknown too.
 pub fn length(incident: &Incident, now_ms: u64) -> String {
+    if let Some(ms) = incident.seen_for_ms {
+        return problems().or_more.fill([&lasted(ms, true)]);
+    }
+
     let ms = incident.lasted_ms(now_ms);
     match (incident.is_beginning_unseen || incident.may_go_on, incident.end == Some(End::Unseen)) {
         (false, true) => maintenance().at_most.fill([&lasted(ms.saturating_add(999), true)]),
@@ -311,7 +315,13 @@ mod tests {
     }
 
     #[test]
-    fn the_length_of_an_incident_whose_end_nobody_saw_is_an_upper_bound() {
+    fn the_length_of_an_incident_whose_end_the_gateways_did_not_see_is_the_time_for_which_they_saw_it() {
+        let cut = Incident { end: Some(End::Unseen), seen_for_ms: Some(20_400), ..of_gateways(Kind::CutOff, &["a"]) };
+        assert_eq!(english(|| length(&cut, 99_000)), "20 s or more");
+    }
+
+    #[test]
+    fn the_length_of_an_incident_that_a_browser_has_found_to_be_over_is_an_upper_bound() {
         let ended = incident(Kind::Down, &["a"], 1_000, Some(3_100));
         let all = [Incident { end: Some(End::Unseen), ..ended.clone() }, open(ended.clone()), ended];
         assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["at most 3 s", "8 s", "2 s"]);
