@@ -94,6 +94,10 @@ texts! {
             Counted { one: t("Nœuds en état de marche\u{a0}: {0}/{1}."), many: t("Nœuds en état de marche\u{a0}: {0}/{1}.") },
             Counted { one: t("{0} of {1} nodes is working."), many: t("{0} of {1} nodes are working.") };
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
+        way_at_fault =
+            "Des réservations ont abouti depuis\u{a0}: la cause est sur le trajet depuis cette page, ou dans son délai d’attente.",
+            "Bookings have succeeded since, so the fault is on the way from this page, or in its timeout.";
+        nodes_are_back = "Cette page joint de nouveau les nœuds.", "This page reaches the nodes again.";
         intercepted = "Autre chose répond à la place des nœuds.", "Something else answers in place of the nodes.";
         no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";
         /// Value: a number of nodes.

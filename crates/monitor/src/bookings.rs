@@ -337,8 +337,8 @@ impl Ledger {
         self.streak.review(self.failed_everywhere, now);
         self.explained.review(self.failed_everywhere, now);
         let found = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
-        let furthest = self.streak.last().map(|at| (FailsAt::Booking, at)).or_else(|| self.shutout.furthest());
-        let failures = self.outage.follow(found, furthest, succeeded_at, now);
+        let failing = self.shutout.failing().chain(self.streak.last().map(|at| (FailsAt::Booking, at)));
+        let failures = self.outage.follow(found, failing, succeeded_at, now);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
         Experience {

@@ -343,6 +343,11 @@ impl<'a> Diagnosis<'a> {
         self.nodes.iter().filter(|node| node.contact() == Contact::Lost).map(Evidence::contact_since).max()
     }
 
+    /// Returns whether only a limiter, a firewall or a cache answers, in place of the nodes.
+    pub fn is_intercepted(&self) -> bool {
+        self.any_answers && self.witnesses().all(|node| self.nodes[node].is_hidden_by_limiter())
+    }
+
     /// Returns whether only another cluster answers, at most of the addresses. It may have replaced the one that the observer knew,
     /// and take everybody else's bookings.
     pub fn is_outsider(&self) -> bool {

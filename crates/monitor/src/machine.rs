@@ -258,6 +258,8 @@ impl Monitor {
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             is_outsider: diagnosis.is_outsider(),
+            is_intercepted: diagnosis.is_intercepted(),
+            is_way_at_fault: self.stop(diagnosis).is_way_at_fault(),
             leader,
             two_leaders: self.reign.rival(diagnosis),
             network: Network::of(diagnosis),

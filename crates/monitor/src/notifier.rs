@@ -12,6 +12,8 @@ use crate::{Bookings, Fault, Key, Problem, Status};
 pub struct Alert {
     pub began: Vec<Problem>,
     pub ended: Vec<Problem>,
+    /// The stop that has ended was only this page's loss of its way to the nodes.
+    pub was_way_at_fault: bool,
 }
 
 #[derive(Debug)]
@@ -22,6 +24,8 @@ pub struct Notifier {
     known: BTreeMap<Key, Known>,
     /// When no node answered last, so that nobody could tell which of them were down.
     unwitnessed_at: Option<Timestamp>,
+    /// When bookings last seemed to have stopped, others were booking.
+    was_way_at_fault: bool,
 }
 
 #[derive(Debug)]
@@ -50,7 +54,13 @@ impl Known {
 impl Notifier {
     /// What is wrong from the start counts as told, unless an earlier page has left an alert `pending_for` some time.
     pub const fn new(pending_for: Option<Duration>, now: Timestamp) -> Self {
-        Self { started: now, carried_over: pending_for, known: BTreeMap::new(), unwitnessed_at: None }
+        Self {
+            started: now,
+            carried_over: pending_for,
+            known: BTreeMap::new(),
+            unwitnessed_at: None,
+            was_way_at_fault: false,
+        }
     }
 
     /// Forgets what was told about nodes, because their positions may mean other machines in a new list. An alert that is waiting
@@ -73,6 +83,9 @@ impl Notifier {
 
         if status.is_stopped() && status.answering() == 0 {
             self.unwitnessed_at = Some(now);
+        }
+        if status.is_stopped() {
+            self.was_way_at_fault = status.is_way_at_fault;
         }
         let lacks_witness = self.unwitnessed_at.is_some_and(|at| now.since(at) < RECONNECTS_WITHIN);
 
@@ -99,6 +112,7 @@ impl Notifier {
             }
             if was_told {
                 alert.ended.push(known.problem);
+                alert.was_way_at_fault |= *key == Key::Stopped && self.was_way_at_fault;
             }
             false
         });

@@ -182,6 +182,10 @@ pub struct Status {
     pub reports_quorum: bool,
     /// Only another cluster answers, at most of the addresses.
     pub is_outsider: bool,
+    /// All that answers is something else than the nodes, such as a limiter.
+    pub is_intercepted: bool,
+    /// No node answers a page, and yet the gateways have seen a booking succeed since.
+    pub is_way_at_fault: bool,
     pub leader: Option<Leader>,
     pub two_leaders: Option<TwoLeaders>,
     /// Who reaches whom. No hold time applies, so a cut is there before it is a problem.
@@ -291,12 +295,6 @@ impl Status {
 
     pub fn answering(&self) -> usize {
         self.nodes.iter().filter(|node| node.answers()).count()
-    }
-
-    /// Returns whether all that answers is something else than the nodes, such as a limiter.
-    pub fn is_intercepted(&self) -> bool {
-        let mut answering = self.nodes.iter().filter(|node| node.answers()).peekable();
-        answering.peek().is_some() && answering.all(|node| node.is_check_intercepted && !node.reports_quorum)
     }
 
     /// Returns how many different nodes answer. The proxy of a dead one may ask another.

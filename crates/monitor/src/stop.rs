@@ -23,6 +23,9 @@ impl Stop<'_> {
     pub fn finding(&self) -> Finding {
         match self.by_checks() {
             _ if self.disproved_at().is_some() || self.is_left_to_gateways() => Finding::Absent,
+            _ if self.tracks.is_recorded(Key::Stopped) && self.diagnosis.is_intercepted() => {
+                Finding::Certain(Fault::Stopped)
+            }
             Finding::Unknown if self.agrees_with_record() => Finding::Certain(Fault::Stopped),
             finding if self.awaits_next_booking(finding) => Finding::Unknown,
             finding => finding,
@@ -78,7 +81,13 @@ impl Stop<'_> {
         (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
     }
 
-    /// Returns whether the gateways have no stop, and have seen such a booking.
+    /// Returns whether a page reaches no node, while the gateways have seen a booking succeed since.
+    pub fn is_way_at_fault(&self) -> bool {
+        let has_booked = self.tracks.experience.telling_success().is_some_and(|at| self.follows_failures(at));
+        has_booked && self.tracks.by_gateways.is_some() && !self.diagnosis.any_answers
+    }
+
+    /// Returns whether the gateways have no stop, and have seen a booking that disproves one.
     pub fn is_refuted_by_record(&self) -> bool {
         self.tracks.by_gateways.is_some() && !self.tracks.is_recorded(Key::Stopped) && self.disproved_at().is_some()
     }

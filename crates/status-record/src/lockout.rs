@@ -7,13 +7,16 @@
 
 use std::ops::Range;
 
-use monitor::{FAILING_ATTEMPTS, Read};
+use monitor::{FAILING_ATTEMPTS, FAILING_FOR, Read};
 
 use crate::incident::TOLERANCE_MS;
 use crate::successes::{Successes, outages_seen_by_others};
 use crate::timeline::share_of;
 use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness, falls_into, narrowed};
 use crate::{Incident, Kind, RESUMED_WITHIN_MS, Spans};
+
+/// For this time at most, an entry of failing reads lasts although they are served. Timelines have whole seconds.
+const HELD_FOR_MS: u64 = FAILING_FOR.as_millis() as u64 + 2_000;
 
 /// Returns those times of a stop, or of failing bookings, that the gateway `own` has recorded. In the times of stops that are
 /// `common` to all gateways, attempts fail wherever travellers go.
@@ -83,11 +86,16 @@ impl Lockout<'_> {
         let successes = Successes::during(account, own, all);
         let read = account.failing_read();
         let reads = read.into_iter().flat_map(|read| successes.possible_reads(read));
-        let served: Spans = reads.chain(successes.possible_bookings()).collect();
-        if !served.overlaps(narrowed(account.span())) {
+        let (reads, booked): (Spans, Spans) = (reads.collect(), successes.possible_bookings());
+
+        // An entry outlasts the first read that is served, until it has shown whether travellers fail at the next step.
+        let inner = narrowed(account.span());
+        let held_from = account.ended.unwrap_or(own.heard_at).saturating_sub(HELD_FOR_MS);
+        if !booked.overlaps(inner.clone()) && !(inner.start < held_from && reads.overlaps(inner.start..held_from)) {
             return vec![account.span()];
         }
 
+        let served: Spans = reads.into_iter().chain(booked).collect();
         self.parts_without(&served, |time| match read.zip(account.reads.as_ref()) {
             Some((read, timelines)) => timelines[read].estimate_failed(account.began, time) >= FAILING_ATTEMPTS,
             None => self.have_many_attempts_failed(time),

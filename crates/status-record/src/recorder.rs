@@ -98,6 +98,8 @@ struct Open {
     has_changed_cause: bool,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
+    /// It has it only from an earlier observer, and has not found it.
+    is_inherited: bool,
 }
 
 /// Something that is so at this moment, or was a moment ago.
@@ -119,7 +121,7 @@ impl Recorder {
 
     pub(crate) fn continuing(mut self, open: impl IntoIterator<Item = Incident>) -> Self {
         for incident in open {
-            self.open.insert(incident.topic(), Open { incident, ..Open::default() });
+            self.open.insert(incident.topic(), Open { incident, is_inherited: true, ..Open::default() });
         }
         self
     }
@@ -296,7 +298,7 @@ impl Recorder {
         }
         if !open.is_in_sight {
             // What a new run rules out at its first look has not been there in that run.
-            let is_first_look = moment.now_ms < self.began_ms + FINDS_ALL_WITHIN_MS;
+            let is_first_look = open.is_inherited && moment.now_ms < self.began_ms + FINDS_ALL_WITHIN_MS;
             return Some((if is_first_look { self.began_ms } else { moment.now_ms }, Some(End::Unseen)));
         }
 
@@ -353,6 +355,7 @@ impl Open {
     fn continue_with(&mut self, found: Found, moment: &Moment<'_>) {
         // One that is carried over a gap, and is clearing at once, has ended unseen.
         self.is_in_sight |= found.cleared.is_none();
+        self.is_inherited = false;
         self.cleared = found.cleared;
 
         let known = &mut self.incident;

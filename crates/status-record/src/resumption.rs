@@ -40,7 +40,7 @@ pub fn resume_recorder(open: &[Entry], keys: &[String], began_ms: u64) -> Record
     let continued = |entry: &Entry| {
         entry.kind.problem(&entry.nodes)?;
         let subject = entry.nodes.iter().map(|node| keys.get(*node).cloned()).collect::<Option<_>>()?;
-        Some(Incident::new(entry.kind, subject, began_ms))
+        Some(Incident { is_probed: entry.probed, ..Incident::new(entry.kind, subject, began_ms) })
     };
     let of_network = open.iter().filter(|entry| matches!(entry.kind, Kind::LinkCut | Kind::CutOff));
     Recorder::new(began_ms).continuing(of_network.filter_map(continued))

@@ -168,10 +168,10 @@ impl Witness {
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
     }
 
-    /// Returns the nodes that it watches now, except those that it misses or gets no report from.
+    /// Returns the nodes that it has watched for long enough, except those that it misses, gets no report from or does not judge.
     pub fn nodes_in_sight(&self) -> impl Iterator<Item = &String> {
         let is_missed = |node: &String| {
-            let absences = [Kind::Down, Kind::Unreachable].map(|kind| self.incidents_of(&(kind, vec![node.clone()])));
+            let absences = Kind::ABSENCES.map(|kind| self.incidents_of(&(kind, vec![node.clone()])));
             absences
                 .into_iter()
                 .flatten()
@@ -180,7 +180,7 @@ impl Witness {
         };
         self.runs
             .iter()
-            .filter(|run| run.span.end == OPEN)
+            .filter(|run| run.span.end == OPEN && self.attentive_now.overlaps(OPEN - 1..OPEN))
             .flat_map(|run| &run.nodes)
             .filter(move |node| !is_missed(node))
     }

@@ -440,3 +440,11 @@ fn an_incident_that_has_ended_names_the_requests_only_if_they_were_the_same_all_
         assert_eq!(gateway.at(30, &[], 0)[0].failing(), Some(first));
     }
 }
+
+#[test]
+fn what_a_new_run_continues_and_rules_out_at_once_has_no_length_in_it() {
+    let open = [Entry { kind: Kind::CutOff, nodes: vec![0], probed: true, ..Entry::default() }];
+    let recorder = status_record::resume_recorder(&open, &["a".into(), "b".into()], 9_000);
+    let ended = Gateway { recorder, ..Gateway::new() }.at(11, &[], 0);
+    assert_eq!(Vec::from_iter(ended.iter().map(|one| (one.span(), one.is_probed))), [(9_000..9_000, true)]);
+}

@@ -70,7 +70,8 @@ impl GatewayTrouble {
     /// Returns whether they are all that is wrong. A full one answers this page in place of the nodes.
     pub fn is_the_only_trouble(&self, status: &Status) -> bool {
         let lists = [&self.lost, &self.without_nodes, &self.with_other_nodes, &self.troubled_elsewhere];
-        let hides_nodes = !self.full.is_empty() && status.is_intercepted() && status.problems.is_empty();
+        let hides_nodes =
+            !self.full.is_empty() && status.is_intercepted && status.problems.is_empty() && !status.stops_recur;
         (lists.iter().any(|list| !list.is_empty()) || self.may_hide_failures())
             && (Severity::of(status) == Severity::Ok || hides_nodes)
     }

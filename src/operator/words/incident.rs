@@ -84,6 +84,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
         sentences.push(match problem.recorded_as {
             Fault::Offline { .. } => problems().site_is_back.to_owned(),
             Fault::FailingBookings { .. } => record().no_longer_failing.to_owned(),
+            Fault::Stopped if alert.was_way_at_fault => problems().nodes_are_back.to_owned(),
             Fault::Stopped => evidence().bookings_resumed.to_owned(),
             Fault::FailingCalls(failing) => resolved(what_failed(failing, &with_article(&nodes))),
             fault => resolved(matter(Kind::of(fault), false, &with_article(&nodes), nodes.len())),
@@ -106,10 +107,10 @@ mod tests {
     use monitor::{FailsAt, Fault, Remedy};
 
     use super::*;
-    use crate::operator::examples::{english, problem, well, with_dead, with_problems};
+    use crate::operator::examples::{changed, english, problem, well, with_dead, with_problems};
 
     fn told(began: &[Problem], ended: &[Problem], status: &Status) -> String {
-        english(|| alert_text(&Alert { began: began.to_vec(), ended: ended.to_vec() }, status))
+        english(|| alert_text(&Alert { began: began.to_vec(), ended: ended.to_vec(), ..Alert::default() }, status))
     }
 
     /// Regression test: the alert said to start all nodes, and the page did not.
@@ -172,6 +173,23 @@ mod tests {
 
         let offline = problem(Key::Offline, Fault::Offline { has_network: true });
         assert_eq!(told(&[offline], &[], &well(3)), "This site and its nodes cannot be reached");
+    }
+
+    /// Regression test: "Bookings have resumed", although they had never stopped.
+    #[test]
+    fn a_page_that_alone_had_lost_the_nodes_says_so_and_then_only_that_it_reaches_them_again() {
+        let lost = changed(with_dead(3, &[0, 1, 2]), |status| status.is_way_at_fault = true);
+        assert_eq!(
+            english(|| crate::operator::words::summary::explanation(&lost)),
+            "Bookings have succeeded since, so the fault is on the way from this page, or in its timeout."
+        );
+
+        let alert =
+            Alert { ended: vec![problem(Key::Stopped, Fault::Stopped)], was_way_at_fault: true, ..Alert::default() };
+        assert_eq!(
+            english(|| alert_text(&alert, &well(3))),
+            "This page reaches the nodes again. 3 of 3 nodes are healthy."
+        );
     }
 
     #[test]

@@ -11,10 +11,10 @@ pub fn margin(status: &Status) -> Option<String> {
     let text = texts();
     match status.bookings {
         Bookings::No => return None,
-        Bookings::Unknown if status.reports_quorum || status.is_intercepted() => {
+        Bookings::Unknown if status.reports_quorum || status.is_intercepted => {
             return Some(with_needed(problems().unconfirmed, status));
         }
-        Bookings::Yes if status.is_intercepted() => return Some(with_needed(evidence().next_may_stop, status)),
+        Bookings::Yes if status.is_intercepted => return Some(with_needed(evidence().next_may_stop, status)),
         // The nodes that would report it may not have answered yet.
         Bookings::Unknown if !status.is_checked() || status.answering() == 0 => return None,
         Bookings::Unknown => return Some(with_needed(problems().untold, status)),

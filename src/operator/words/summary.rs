@@ -54,7 +54,7 @@ pub fn tally(status: &Status) -> String {
     if Severity::of(status) <= Severity::Stopped {
         return texts().reached.fill([&count(status.reached()), &total]);
     }
-    if status.is_intercepted() {
+    if status.is_intercepted {
         return problems().intercepted.to_owned();
     }
     // "0 of 3 nodes are healthy" would seem to contradict bookings that continue, and "0 answer" another cluster that does.
@@ -74,6 +74,7 @@ pub fn explanation(status: &Status) -> String {
     match Severity::of(status) {
         Severity::Offline if is_device_offline(status) => return evidence().check_device.to_owned(),
         Severity::Offline => return connection().local_fault_text.to_owned(),
+        Severity::Unreachable if status.is_way_at_fault => return problems().way_at_fault.to_owned(),
         Severity::Unreachable => return String::new(),
         Severity::Checking if !status.is_checked() => return String::new(),
         _ => {}

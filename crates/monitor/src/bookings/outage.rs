@@ -13,12 +13,12 @@ pub struct Outage {
 }
 
 impl Outage {
-    /// Takes the failures that are `found` to be a problem by themselves, and the `furthest` step at which any have failed in a
-    /// row, with the time of the last. Returns those that count now.
+    /// Takes the failures that are `found` to be a problem by themselves, and the steps at which any are `failing` in a row,
+    /// each with the time of the last. Returns those that count now.
     pub fn follow(
         &mut self,
         found: Option<Failures>,
-        furthest: Option<(FailsAt, Timestamp)>,
+        failing: impl Iterator<Item = (FailsAt, Timestamp)>,
         succeeded_at: Option<Timestamp>,
         now: Timestamp,
     ) -> Option<Failures> {
@@ -28,8 +28,8 @@ impl Outage {
             failures.since = failures.since.min(known.since);
         }
 
-        if let Some((step, at)) = furthest.filter(|(step, _)| *step >= failures.at) {
-            self.failed_at = self.failed_at.max(at);
+        if let Some((step, at)) = failing.filter(|(step, at)| *step >= failures.at && *at > self.failed_at).min() {
+            self.failed_at = at;
             if found.is_none() {
                 failures.at = step;
             }

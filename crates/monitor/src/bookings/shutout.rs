@@ -138,9 +138,9 @@ impl Shutout {
         })
     }
 
-    /// Returns the last step at which every node turns travellers away, and when that last happened.
-    pub fn furthest(&self) -> Option<(FailsAt, Timestamp)> {
-        Read::ALL.into_iter().rev().find_map(|read| Some((FailsAt::Read(read), self.kinds[read].streak.last()?)))
+    /// Returns the steps at which every node turns travellers away, and when that last happened at each.
+    pub fn failing(&self) -> impl Iterator<Item = (FailsAt, Timestamp)> {
+        Read::ALL.into_iter().filter_map(|read| Some((FailsAt::Read(read), self.kinds[read].streak.last()?)))
     }
 
     /// Returns the problem, if there is one.

@@ -2,8 +2,8 @@
 
 use failover::{Check, Duration, Failover, FailureReason, NodeState, NodeUrl, Policy, Role, Timestamp};
 use monitor::{
-    Bookings, Experience, Fault, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Recorded, Remedy,
-    Reply, View,
+    Bookings, Experience, Fault, Key, Member, Monitor, NodeFacts, Notifier, Observation, Obstacle, PeerReport,
+    PeerTest, Recorded, Remedy, Reply, View,
 };
 use serde_json::json;
 
@@ -211,7 +211,7 @@ fn a_learner_is_no_spare_and_is_not_asked_to_lead_until_it_votes() {
         observer.pass(20);
         (observer.status().may_fail(), observer.status().can_lead(2))
     });
-    assert_eq!(margins, [(Some(0), Err(monitor::Obstacle::Learner)), (Some(1), Ok(()))]);
+    assert_eq!(margins, [(Some(0), Err(Obstacle::Learner)), (Some(1), Ok(()))]);
 }
 
 /// Regression test: it "failed health checks, but served calls".
@@ -345,7 +345,7 @@ fn the_death_of_all_listed_nodes_is_no_stop_while_the_gateways_reach_others_and_
         [(true, vec![], false), (true, vec![Key::Stopped], true), (false, vec![], true)]
     {
         let mut observer = Observer::settled();
-        let on_record = Recorded { reaches_others, ..crate::page::recorded(&problems) };
+        let on_record = Recorded { reaches_others, ..recorded(&problems) };
         observer.monitor.handle([Observation::Recorded(Some(on_record))], observer.now);
         observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
         observer.pass(15);
@@ -360,14 +360,18 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
     let mut observer = Observer::settled();
     observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
     observer.pass(15);
-    let booked = monitor::Experience { succeeded_at: Some(observer.now), ..monitor::Experience::default() };
+    let booked = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
     let record = [Observation::Recorded(Some(Recorded::default())), Observation::Bookings(booked)];
     observer.monitor.handle(record, observer.now);
-    assert!(observer.status().is_stopped());
+    assert!(observer.status().is_stopped() && observer.status().is_way_at_fault);
+    let mut notifier = Notifier::new(None, Timestamp::ZERO);
+    let mut poll = |observer: &Observer| notifier.poll(observer.status(), Duration::ZERO, false, observer.now);
+    poll(&observer);
 
     observer.nodes.iter_mut().for_each(|node| node.failure = None);
     observer.pass(1);
     assert!(!observer.status().is_stopped());
+    assert!(poll(&observer).is_some_and(|all_clear| all_clear.was_way_at_fault));
 }
 
 #[test]

@@ -29,6 +29,17 @@ fn nothing_is_promised_while_every_check_is_throttled() {
 }
 
 #[test]
+fn a_stop_on_record_counts_while_every_check_is_throttled() {
+    let mut page = calm_page();
+    page.throttling = vec![0, 1, 2];
+    page.pass(15);
+    page.hear_of_record(crate::page::recorded(&[Key::Stopped]));
+    page.pass(5);
+
+    assert_eq!((page.status().is_stopped(), page.told(Key::Stopped)), (true, (1, 0)));
+}
+
+#[test]
 fn a_node_of_which_only_a_limiter_is_heard_is_not_counted_on_and_not_asked_more_often() {
     let mut page = calm_page();
     page.throttling = vec![2];

@@ -1,8 +1,8 @@
 //! What a gateway concludes from the reads that precede a booking.
 
 use monitor::{
-    Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Observation, Read, ReadAttempt, ReadOutcome, Status,
-    Step,
+    Attempt, Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Observation, Outcome, Read, ReadAttempt,
+    ReadOutcome, Status, Step,
 };
 
 use crate::cluster::Defect::{CannotReach, Killed};
@@ -160,7 +160,9 @@ fn an_outage_goes_on_while_travellers_fail_at_the_next_step_and_ends_if_they_do_
             } else {
                 vec![(Read::Departures, ReadOutcome::Served), (Read::Seats, seats)]
             };
-            ledger.count(&[], page.status(), second(at));
+            // One traveller had the seats before.
+            let attempt = Attempt { booking: None, order: 0, began: second(at), outcome: Outcome::Failed };
+            ledger.count(&Vec::from_iter((at == 2).then_some((0, attempt))), page.status(), second(at));
             for (kind, outcome) in reads {
                 let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
                 (0..3).for_each(|node| ledger.count_read(node, read, page.status(), second(at)));

@@ -228,5 +228,9 @@ fn an_open_stop_of_the_browser_is_not_listed_while_a_gateway_reaches_the_nodes_t
         let history = history(&[&of_page(of_three_nodes(page(facts, 0)))]);
         history.with_browser(std::slice::from_ref(&stop)).open().any(|one| one.kind == Stopped)
     };
-    assert_eq!([is_listed(&[(Watched, 1, NOW)]), is_listed(&[(Watched, 1, NOW), (Down, 900, NOW)])], [false, true]);
+    assert!(!is_listed(&[(Watched, 1, NOW)]));
+    assert!(is_listed(&[(Watched, NOW - 5, NOW)]), "its checks may have yet to show that");
+    for absence in [Down, Maintenance] {
+        assert!(is_listed(&[(Watched, 1, NOW), (absence, 900, NOW)]), "{absence:?}");
+    }
 }

@@ -324,6 +324,19 @@ fn seats_that_fail_lose_only_the_moment_in_which_another_gateway_has_served_them
     assert_eq!(stops(&[failing], &[outage], None), [(FailingBookings, 100, 200), (FailingBookings, 210, 400)]);
 }
 
+#[test]
+fn failing_reads_count_as_a_whole_although_they_are_served_in_the_seconds_until_the_next_step_fails() {
+    let failing = |read: &str, fact, served: std::ops::Range<u64>| Entry {
+        cause: Some(read.into()),
+        ..of_reads(entry(fact, 0, served))
+    };
+    let both = [
+        failing("departures", (FailingBookings, 100, 125), 120..125),
+        failing("seats", (FailingBookings, 125, 140), 0..0),
+    ];
+    assert_eq!(stops(&both, &[], None), [(FailingBookings, 100, 140)]);
+}
+
 /// Regression test: a restart had cured the gateway for 22 s, and the two stops were listed as one.
 #[test]
 fn two_stops_of_a_gateway_are_joined_only_if_it_did_not_run_in_between() {
