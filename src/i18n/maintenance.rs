@@ -151,8 +151,8 @@ texts! {
             Counted { one: t("La passerelle {0} est saturée et refuse des visiteurs."), many: t("Les passerelles {0} sont saturées et refusent des visiteurs.") },
             Counted { one: t("Gateway {0} is full, and turns visitors away."), many: t("Gateways {0} are full, and turn visitors away.") };
         full_advice =
-            "Cherchez «\u{a0}refused with 503\u{a0}» dans son journal, qui indique quoi changer.",
-            "Find “refused with 503” in its log, which says what to change.";
+            "Cherchez «\u{a0}refused with 503\u{a0}» dans le journal de la passerelle, qui indique quoi changer.",
+            "Find “refused with 503” in the gateway’s log, which says what to change.";
         gateways_blocked: Counted<1> =
             Counted { one: t("Cette page ne voit pas la nouvelle passerelle {0}."), many: t("Cette page ne voit pas les nouvelles passerelles {0}.") },
             Counted { one: t("This page does not see the new gateway {0}."), many: t("This page does not see the new gateways {0}.") };

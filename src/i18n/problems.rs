@@ -94,9 +94,6 @@ texts! {
             Counted { one: t("Nœuds en état de marche\u{a0}: {0}/{1}."), many: t("Nœuds en état de marche\u{a0}: {0}/{1}.") },
             Counted { one: t("{0} of {1} nodes is working."), many: t("{0} of {1} nodes are working.") };
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
-        way_at_fault =
-            "Des réservations ont abouti depuis\u{a0}: la cause est sur le trajet depuis cette page, ou dans son délai d’attente.",
-            "Bookings have succeeded since, so the fault is on the way from this page, or in its timeout.";
         nodes_are_back = "Cette page joint de nouveau les nœuds.", "This page reaches the nodes again.";
         intercepted = "Autre chose répond à la place des nœuds.", "Something else answers in place of the nodes.";
         no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";
@@ -177,6 +174,9 @@ texts! {
         repair_link: Template<1> = t("Vérifiez le réseau entre {0}."), t("Check the network between {0}.");
         repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}, puis leurs journaux."),
             t("Check the network between {0} and {1}, then their logs.");
+        repair_own_way =
+            "D’autres ont réservé depuis. Vérifiez le réseau entre cette page et les nœuds, et le délai d’attente dans les réglages.",
+            "Others have booked since. Check the network from this page to the nodes, and the timeout in the settings.";
         repair_own_gateway =
             "Vérifiez le réseau entre la passerelle de cette page et les nœuds, qu’une autre passerelle atteint.",
             "Check the network between this page’s gateway and the nodes, which another gateway reaches.";

@@ -97,14 +97,21 @@ struct Majority {
 impl Status {
     /// Works out what to do. Nodes with the same fault and the same remedy share an entry.
     pub(crate) fn find_advice(&self) -> Vec<Advice> {
-        // While no node answers, only another gateway can tell dead nodes from a broken way to them.
+        // While no node answers, only a gateway can tell dead nodes from a broken way to them.
         if self.bookings == Bookings::No && self.answering() == 0 {
             let is_any_checked = self.nodes.iter().any(|node| node.contact != Contact::Unchecked);
             let run_elsewhere = self.nodes_where(|node| node.elsewhere.is_reached()).len() >= self.needed();
             let foreign: Vec<Problem> =
                 self.problems.iter().copied().filter(|problem| problem.fault == Fault::OtherCluster).collect();
+            let first = if run_elsewhere {
+                REPAIR_GATEWAY
+            } else if self.is_way_at_fault {
+                Advice { remedy: Remedy::RepairLink, nodes: self.missing(), problems: Vec::new() }
+            } else {
+                FIND_CAUSE
+            };
             return is_any_checked
-                .then_some(if run_elsewhere { REPAIR_GATEWAY } else { FIND_CAUSE })
+                .then_some(first)
                 .into_iter()
                 .chain(for_groups(Remedy::CorrectList, &foreign))
                 .collect();

@@ -468,8 +468,9 @@ impl Evidence {
     pub fn fails_calls(&self) -> Option<bool> {
         let facts = self.facts()?;
         let is_merely_late = self.latency().is_some_and(|took| took >= SLOW_FROM);
-        // The failover also avoids a node that is late, or fails too many of its checks.
-        if facts.is_avoided_for_calls && !is_merely_late && !facts.may_be_avoided_for_checks {
+        // The failover also avoids a node that is late, or fails too many of its checks. A limiter passes those of a dead one.
+        let has_other_reason = is_merely_late || facts.may_be_avoided_for_checks || self.is_hidden_by_limiter();
+        if facts.is_avoided_for_calls && !has_other_reason {
             return Some(true);
         }
 

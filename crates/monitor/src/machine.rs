@@ -180,7 +180,7 @@ impl Monitor {
             // What was written before a stop does not show that it is over.
             self.logs.forget_progress();
         }
-        if matches!(stop, Finding::Certain(_)) {
+        if matches!(stop, Finding::Certain(_)) && !diagnosis.is_intercepted() {
             self.lacked_majority = Some(now);
         }
         if stop == Finding::Absent {

@@ -220,7 +220,7 @@ fn have_bookings_resumed(status: &Status) -> bool {
         Bookings::Yes => true,
         Bookings::No => false,
         // Without reports, a majority that answers may be all the evidence that there will be.
-        Bookings::Unknown => !status.reports_quorum && status.short_of_majority() == 0,
+        Bookings::Unknown => !status.reports_quorum && !status.is_intercepted && status.short_of_majority() == 0,
     };
     are_possible && !status.awaits_booking && !status.stops_recur
 }

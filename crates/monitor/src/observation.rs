@@ -44,8 +44,8 @@ pub struct Recorded {
     /// The nodes of which none of them gets a report.
     pub unreported: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
-    /// They reach nodes of this cluster that the page's own list lacks.
-    pub reaches_others: bool,
+    /// They watch nodes of this cluster that the page's own list lacks.
+    pub watch_others: bool,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
     /// Bookings keep stopping or failing.

@@ -184,8 +184,8 @@ pub struct Status {
     pub is_outsider: bool,
     /// All that answers is something else than the nodes, such as a limiter.
     pub is_intercepted: bool,
-    /// No node answers a page, and yet the gateways have seen a booking succeed since.
-    pub is_way_at_fault: bool,
+    /// No node answers a page, and yet the gateways go on seeing bookings succeed.
+    pub(crate) is_way_at_fault: bool,
     pub leader: Option<Leader>,
     pub two_leaders: Option<TwoLeaders>,
     /// Who reaches whom. No hold time applies, so a cut is there before it is a problem.

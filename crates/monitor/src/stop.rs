@@ -5,7 +5,7 @@ use failover::{FailureReason, Timestamp};
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::lookout::Lookout;
-use crate::policy::{BOOKING_TAKES, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
+use crate::policy::{BOOKING_COUNTS_FOR, BOOKING_TAKES, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
 use crate::problem::Finding;
 use crate::tracks::Tracks;
 use crate::{Contact, Fault, Key};
@@ -22,7 +22,9 @@ pub struct Stop<'a> {
 impl Stop<'_> {
     pub fn finding(&self) -> Finding {
         match self.by_checks() {
-            _ if self.disproved_at().is_some() || self.is_left_to_gateways() => Finding::Absent,
+            _ if self.disproved_at().is_some() => Finding::Absent,
+            // A gateway that has just started may have yet to find a stop again.
+            _ if self.is_left_to_gateways() && self.tracks.stopped.recorded().is_none() => Finding::Absent,
             _ if self.tracks.is_recorded(Key::Stopped) && self.diagnosis.is_intercepted() => {
                 Finding::Certain(Fault::Stopped)
             }
@@ -81,10 +83,13 @@ impl Stop<'_> {
         (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
     }
 
-    /// Returns whether a page reaches no node, while the gateways have seen a booking succeed since.
+    /// Returns whether a page reaches none of the site's nodes, while the gateways go on seeing bookings succeed.
     pub fn is_way_at_fault(&self) -> bool {
-        let has_booked = self.tracks.experience.telling_success().is_some_and(|at| self.follows_failures(at));
-        has_booked && self.tracks.by_gateways.is_some() && !self.diagnosis.any_answers
+        let experience = &self.tracks.experience;
+        let counts = |at: Timestamp| self.lookout.now.since(at) <= BOOKING_COUNTS_FOR && self.follows_failures(at);
+        let others_book = experience.telling_success().is_some_and(counts) && experience.failures.is_none();
+        let has_all_nodes = self.tracks.by_gateways.as_ref().is_some_and(|recorded| !recorded.watch_others);
+        others_book && has_all_nodes && !self.diagnosis.any_answers
     }
 
     /// Returns whether the gateways have no stop, and have seen a booking that disproves one.
@@ -114,10 +119,10 @@ impl Stop<'_> {
         experience.succeeded_at.is_some_and(is_recent)
     }
 
-    /// Returns whether none of a page's nodes answers, while the gateways reach further ones and have no stop.
+    /// Returns whether none of a page's nodes answers, while the gateways watch further ones and have no stop.
     fn is_left_to_gateways(&self) -> bool {
-        let reach_others = self.tracks.by_gateways.as_ref().is_some_and(|recorded| recorded.reaches_others);
-        reach_others && !self.diagnosis.any_answers && !self.tracks.is_recorded(Key::Stopped)
+        let watch_others = self.tracks.by_gateways.as_ref().is_some_and(|recorded| recorded.watch_others);
+        watch_others && !self.diagnosis.any_answers && !self.tracks.is_recorded(Key::Stopped)
     }
 
     /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes

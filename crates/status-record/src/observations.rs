@@ -7,7 +7,7 @@ use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Ob
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
-use crate::{History, Incident, Kind, OPEN, Positions};
+use crate::{History, Incident, Kind, OPEN, Positions, Spans};
 
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
@@ -55,7 +55,7 @@ impl History {
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
-        recorded.reaches_others = self.reaches_nodes_beside(keys);
+        recorded.watch_others = self.watches_nodes_beside(keys);
         recorded.present.extend(self.present_nodes(keys, now_ms));
 
         for cut in &self.recurring_links {
@@ -101,11 +101,12 @@ impl History {
         site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
     }
 
-    /// Returns whether a gateway reaches a node that a list with these `keys` lacks. One without any watched node may be that of
+    /// Returns whether the gateways watch a node that a list with these `keys` lacks. One without any of theirs may be that of
     /// another cluster.
-    fn reaches_nodes_beside(&self, keys: &[String]) -> bool {
-        let listed = keys.iter().filter(|key| self.in_sight.contains(*key)).count();
-        self.in_sight.len() > listed && keys.iter().any(|key| self.watched_nodes.contains_key(key))
+    fn watches_nodes_beside(&self, keys: &[String]) -> bool {
+        let is_watched = |times: &&Spans| times.overlaps(OPEN - 1..OPEN);
+        let listed = keys.iter().filter_map(|key| self.watched_nodes.get(key)).filter(is_watched).count();
+        listed > 0 && self.watched_nodes.values().filter(is_watched).count() > listed
     }
 
     /// Returns the problems that only travellers may have met with, and of which the last word is that of a lost record. Their nodes

@@ -8,8 +8,8 @@ use crate::witness::{Witness, widened};
 use crate::{Incident, Kind, OPEN, Spans};
 
 /// The kinds that a gateway has from the word of the nodes, and not from its own requests.
-const REPORTED: [Kind; 5] =
-    [Kind::Maintenance, Kind::LinkCut, Kind::Misconfigured, Kind::UnlistedDown, Kind::Unreachable];
+const REPORTED: [Kind; 6] =
+    [Kind::Maintenance, Kind::LinkCut, Kind::CutOff, Kind::Misconfigured, Kind::UnlistedDown, Kind::Unreachable];
 /// While a node has one of these problems, a gateway does not hear its word, or hears an old one.
 const HIDING: [Kind; 4] = [Kind::Down, Kind::Unreachable, Kind::FailingCalls, Kind::CutOff];
 
@@ -45,7 +45,9 @@ fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Span
 
     let mut outdated = Vec::new();
     for entry in witness.times_of(topic) {
-        for unseen in blind.within(entry) {
+        // One that begins with a run may only continue that of the last run.
+        let from = witness.pauses().find(|pause| pause.end == entry.start).map_or(entry.start, |pause| pause.start);
+        for unseen in blind.within(from..entry.end) {
             let denial = denied.within(unseen.clone()).find(|denial| denial.end - denial.start >= TOLERANCE_MS);
             let blind_until = blind.within(unseen.start..OPEN).next().map_or(unseen.end, |span| span.end);
             outdated.extend(denial.map(|denial| denial.start..blind_until));
@@ -57,7 +59,10 @@ fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Span
 fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
     // That a node is unreachable is the word of the others.
     let speakers = if *kind == Kind::Unreachable { &[] } else { &nodes[..] };
-    let hiding = HIDING.into_iter().flat_map(|kind| speakers.iter().map(move |node| (kind, vec![node.clone()])));
+    let hiding = HIDING
+        .into_iter()
+        .filter(|hiding| hiding != kind)
+        .flat_map(|kind| speakers.iter().map(move |node| (kind, vec![node.clone()])));
     let topics = hiding.chain([STOPS]);
     let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
 

@@ -62,6 +62,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
             Some((_, fault)) if fault.is_unreachable() => text.repair_way.fill([&nodes]),
             Some((_, Fault::FailingCalls(_))) => text.repair_way.fill([&nodes]),
             Some((_, Fault::FailingBookings { .. })) => text.repair_gateway.to_owned(),
+            None if status.answering() == 0 && count > 0 => text.repair_own_way.to_owned(),
             None if status.answering() == 0 => text.repair_own_gateway.to_owned(),
             None if count == 0 => text.repair_gateway.to_owned(),
             Some((Subject::Link(..), _)) => text.repair_link.fill([&nodes]),
@@ -135,6 +136,15 @@ mod tests {
         let advice = Advice { remedy: Remedy::RepairLink, nodes: Vec::new(), problems: Vec::new() };
         let [own, other] = [&[0, 1, 2][..], &[]].map(|dead| english(|| remedy(&advice, &with_dead(3, dead))));
         assert!(own.contains("this page’s gateway") && other.contains("the travellers’ gateway"), "{own} {other}");
+    }
+
+    #[test]
+    fn a_page_that_alone_reaches_no_node_is_told_that_others_book() {
+        let advice = Advice { remedy: Remedy::RepairLink, nodes: vec![0, 1, 2], problems: Vec::new() };
+        assert_eq!(
+            english(|| remedy(&advice, &with_dead(3, &[0, 1, 2]))),
+            "Others have booked since. Check the network from this page to the nodes, and the timeout in the settings."
+        );
     }
 
     #[test]

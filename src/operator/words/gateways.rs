@@ -141,7 +141,8 @@ mod tests {
         );
         assert_eq!(
             english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice())),
-            "Gateway b is full, and turns visitors away. Find “refused with 503” in its log, which says what to change."
+            "Gateway b is full, and turns visitors away. \
+             Find “refused with 503” in the gateway’s log, which says what to change."
         );
     }
 

@@ -107,7 +107,7 @@ mod tests {
     use monitor::{FailsAt, Fault, Remedy};
 
     use super::*;
-    use crate::operator::examples::{changed, english, problem, well, with_dead, with_problems};
+    use crate::operator::examples::{english, problem, well, with_dead, with_problems};
 
     fn told(began: &[Problem], ended: &[Problem], status: &Status) -> String {
         english(|| alert_text(&Alert { began: began.to_vec(), ended: ended.to_vec(), ..Alert::default() }, status))
@@ -177,13 +177,7 @@ mod tests {
 
     /// Regression test: "Bookings have resumed", although they had never stopped.
     #[test]
-    fn a_page_that_alone_had_lost_the_nodes_says_so_and_then_only_that_it_reaches_them_again() {
-        let lost = changed(with_dead(3, &[0, 1, 2]), |status| status.is_way_at_fault = true);
-        assert_eq!(
-            english(|| crate::operator::words::summary::explanation(&lost)),
-            "Bookings have succeeded since, so the fault is on the way from this page, or in its timeout."
-        );
-
+    fn a_page_that_alone_had_lost_the_nodes_says_only_that_it_reaches_them_again() {
         let alert =
             Alert { ended: vec![problem(Key::Stopped, Fault::Stopped)], was_way_at_fault: true, ..Alert::default() };
         assert_eq!(

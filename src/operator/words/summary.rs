@@ -31,7 +31,7 @@ pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
         (_, Some(_)) if status.bookings == Bookings::Yes => text.bookings_continue.to_owned(),
         (_, Some(_)) => problems().several.to_owned(),
         (Severity::Ok, None) if status.bookings != Bookings::Yes => problems().all_answer.to_owned(),
-        (Severity::Ok, None) if status.unlisted_in_doubt() > 0 => text.bookings_continue.to_owned(),
+        (Severity::Ok, None) if status.size > status.total => text.bookings_continue.to_owned(),
         (Severity::Ok, None) => text.well.to_owned(),
         (_, None) => text.checking.to_owned(),
     }
@@ -50,12 +50,13 @@ pub fn after_bookings(status: &Status, news: &str) -> String {
 
 /// Returns "2 of 3 nodes are healthy.", or less where less is known.
 pub fn tally(status: &Status) -> String {
+    if status.is_intercepted {
+        return problems().intercepted.to_owned();
+    }
+
     let total = count(status.total);
     if Severity::of(status) <= Severity::Stopped {
         return texts().reached.fill([&count(status.reached()), &total]);
-    }
-    if status.is_intercepted {
-        return problems().intercepted.to_owned();
     }
     // "0 of 3 nodes are healthy" would seem to contradict bookings that continue, and "0 answer" another cluster that does.
     if !status.is_outsider && (!status.reports_quorum || status.working() == 0) {
@@ -74,7 +75,6 @@ pub fn explanation(status: &Status) -> String {
     match Severity::of(status) {
         Severity::Offline if is_device_offline(status) => return evidence().check_device.to_owned(),
         Severity::Offline => return connection().local_fault_text.to_owned(),
-        Severity::Unreachable if status.is_way_at_fault => return problems().way_at_fault.to_owned(),
         Severity::Unreachable => return String::new(),
         Severity::Checking if !status.is_checked() => return String::new(),
         _ => {}

@@ -2,8 +2,8 @@
 
 use failover::{Check, Duration, Failover, FailureReason, NodeState, NodeUrl, Policy, Role, Timestamp};
 use monitor::{
-    Bookings, Experience, Fault, Key, Member, Monitor, NodeFacts, Notifier, Observation, Obstacle, PeerReport,
-    PeerTest, Recorded, Remedy, Reply, View,
+    Bookings, Experience, FailsAt, Failures, Fault, Key, Member, Monitor, NodeFacts, Notifier, Observation, Obstacle,
+    PeerReport, PeerTest, Recorded, Remedy, Reply, View,
 };
 use serde_json::json;
 
@@ -340,12 +340,12 @@ fn a_node_is_not_down_if_the_gateways_have_not_missed_it_long_after_the_page_has
 
 /// Regression test: a browser whose own list had one dead node said "Bookings stopped", while everybody booked at the others.
 #[test]
-fn the_death_of_all_listed_nodes_is_no_stop_while_the_gateways_reach_others_and_have_none() {
-    for (reaches_others, problems, is_stopped) in
+fn the_death_of_all_listed_nodes_is_no_stop_while_the_gateways_watch_others_and_have_none() {
+    for (watch_others, problems, is_stopped) in
         [(true, vec![], false), (true, vec![Key::Stopped], true), (false, vec![], true)]
     {
         let mut observer = Observer::settled();
-        let on_record = Recorded { reaches_others, ..recorded(&problems) };
+        let on_record = Recorded { watch_others, ..recorded(&problems) };
         observer.monitor.handle([Observation::Recorded(Some(on_record))], observer.now);
         observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
         observer.pass(15);
@@ -363,7 +363,8 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
     let booked = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
     let record = [Observation::Recorded(Some(Recorded::default())), Observation::Bookings(booked)];
     observer.monitor.handle(record, observer.now);
-    assert!(observer.status().is_stopped() && observer.status().is_way_at_fault);
+    assert!(observer.status().is_stopped());
+    assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![0, 1, 2])]);
     let mut notifier = Notifier::new(None, Timestamp::ZERO);
     let mut poll = |observer: &Observer| notifier.poll(observer.status(), Duration::ZERO, false, observer.now);
     poll(&observer);
@@ -372,6 +373,23 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
     observer.pass(1);
     assert!(!observer.status().is_stopped());
     assert!(poll(&observer).is_some_and(|all_clear| all_clear.was_way_at_fault));
+}
+
+#[test]
+fn the_way_from_a_page_is_blamed_only_while_others_go_on_booking() {
+    let failures = Failures { since: Timestamp::ZERO, attempts: 20, at: FailsAt::Booking };
+    for (seconds, failures) in [(31, None), (1, Some(failures))] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+        observer.pass(15);
+        let booked = Experience { succeeded_at: Some(observer.now), failures, ..Experience::default() };
+        observer
+            .monitor
+            .handle([Observation::Recorded(Some(recorded(&[]))), Observation::Bookings(booked)], observer.now);
+        observer.pass(seconds);
+
+        assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);
+    }
 }
 
 #[test]

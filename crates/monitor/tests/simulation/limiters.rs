@@ -28,6 +28,19 @@ fn nothing_is_promised_while_every_check_is_throttled() {
     assert_eq!((page.status().bookings, page.status().reports_quorum), (Bookings::Unknown, false));
 }
 
+/// Regression test: the dead nodes "failed requests", and bookings stayed stopped long after they had resumed.
+#[test]
+fn a_limiter_that_trips_during_a_stop_leaves_bookings_unconfirmed_and_gives_no_all_clear() {
+    let mut page = calm_page();
+    page.cluster.defects.extend([(1, Defect::Killed), (2, Defect::Killed)]);
+    page.pass(20);
+    page.throttling = vec![0, 1, 2];
+    page.pass(30);
+
+    assert_eq!((page.status().bookings, page.told(Key::Stopped)), (Bookings::Unknown, (1, 0)));
+    assert_eq!(page.told(Key::FailingCalls(1)), (0, 0));
+}
+
 #[test]
 fn a_stop_on_record_counts_while_every_check_is_throttled() {
     let mut page = calm_page();
@@ -37,6 +50,7 @@ fn a_stop_on_record_counts_while_every_check_is_throttled() {
     page.pass(5);
 
     assert_eq!((page.status().is_stopped(), page.told(Key::Stopped)), (true, (1, 0)));
+    assert_eq!(page.status().advice[0].remedy, Remedy::Unknown, "no node has returned");
 }
 
 #[test]

@@ -211,11 +211,11 @@ fn a_problem_of_a_node_that_the_list_of_the_browser_lacks_counts_while_its_recor
 }
 
 #[test]
-fn a_page_is_told_that_the_gateways_reach_further_nodes_only_if_it_lists_one_of_theirs() {
+fn a_page_is_told_that_the_gateways_watch_further_nodes_only_if_it_lists_one_of_theirs() {
     let history = history(&[&of_page(of_three_nodes(page(&[(Watched, 1, NOW)], 0)))]);
     let is_told = |listed: &str| {
         let observations = history.observations(&words(listed), None, NOW * 1_000, failover::Timestamp::ZERO);
-        observations.iter().any(|one| matches!(one, monitor::Observation::Recorded(Some(all)) if all.reaches_others))
+        observations.iter().any(|one| matches!(one, monitor::Observation::Recorded(Some(all)) if all.watch_others))
     };
     assert_eq!(["a", "a b c", "x"].map(is_told), [true, false, false]);
 }

@@ -225,7 +225,7 @@ fn a_node_is_watched_only_in_the_runs_that_list_it() {
 #[test]
 fn the_history_is_complete_only_as_far_as_every_gateway_that_still_answers_has_been_loaded() {
     let whole = gateway(&[(Lagging, 100, 110), (Watched, 1, 120), (Watched, 200, NOW)]);
-    let partial = |ended| of_page(Page { has_earlier: true, ..page(&[(CutOff, 250, ended)], 0) });
+    let partial = |ended| of_page(Page { has_earlier: true, ..page(&[(CutOff, 250, ended), (Watched, 200, NOW)], 0) });
     let (one, mut other) = (partial(300), partial(500));
 
     assert_eq!(history(&[&whole, &one, &other]).complete_from, 500_000);

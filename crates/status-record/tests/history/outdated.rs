@@ -47,6 +47,18 @@ fn an_outdated_maintenance_hides_no_crash_even_after_a_restart_of_its_gateway() 
     }
 }
 
+/// Regression test: a cut that had been mended was "ongoing" again, when a gateway returned that had last seen it open.
+#[test]
+fn what_a_gateway_continues_without_sight_is_outdated_if_another_has_seen_it_end_during_its_pause() {
+    for kind in [LinkCut, CutOff] {
+        let returned =
+            [(Watched, 1, 118), (kind, 100, 118), (Watched, 142, NOW), (kind, 142, NOW), (Stopped, 142, NOW)];
+        let other = |ended| [ALWAYS, (kind, 100, ended), (Stopped, 134, NOW)];
+        assert_eq!(of_kind(kind, &returned, &other(122)), [(kind, 100, 122)]);
+        assert_eq!(of_kind(kind, &returned, &other(NOW)), [(kind, 100, NOW)]);
+    }
+}
+
 /// Regression test: the list said that they were down, below rows that said that they answered.
 #[test]
 fn unlisted_members_are_not_down_on_the_word_of_a_minority_while_another_gateway_reaches_the_majority() {
