@@ -72,7 +72,7 @@ pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;
 pub use network::{Consensus, Cut, Network, Partition};
 pub use notifier::{Alert, Notifier};
-pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Sight};
+pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Scope, Sight};
 pub use pace::{Attention, Pace};
 pub use policy::{
     ANSWERS_WITHIN, ASK_CLOSELY, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, GATEWAY_FINDS_WITHIN,

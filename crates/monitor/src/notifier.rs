@@ -12,7 +12,7 @@ use crate::{Bookings, Fault, Key, Problem, Status};
 pub struct Alert {
     pub began: Vec<Problem>,
     pub ended: Vec<Problem>,
-    /// The stop that has ended was only this page's loss of its way to the nodes.
+    /// Others were booking already when the stop ended, so only this page's way to the nodes is news.
     pub was_way_at_fault: bool,
 }
 
@@ -220,7 +220,7 @@ fn have_bookings_resumed(status: &Status) -> bool {
         Bookings::Yes => true,
         Bookings::No => false,
         // Without reports, a majority that answers may be all the evidence that there will be.
-        Bookings::Unknown => !status.reports_quorum && !status.is_intercepted && status.short_of_majority() == 0,
+        Bookings::Unknown => !status.reports_quorum && status.short_of_majority() == 0,
     };
     are_possible && !status.awaits_booking && !status.stops_recur
 }

@@ -44,8 +44,7 @@ pub struct Recorded {
     /// The nodes of which none of them gets a report.
     pub unreported: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
-    /// They watch nodes of this cluster that the page's own list lacks.
-    pub watch_others: bool,
+    pub scope: Scope,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
     /// Bookings keep stopping or failing.
@@ -56,6 +55,17 @@ pub struct Recorded {
     pub last_end: Option<Timestamp>,
     /// When the page has read all this.
     pub read_at: Timestamp,
+}
+
+/// Which nodes the gateways watch, compared with a page's own list.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Scope {
+    #[default]
+    Same,
+    /// They watch some of its nodes, and further ones.
+    Wider,
+    /// They watch none of them, so the list may be that of another cluster.
+    Other,
 }
 
 /// What the gateways have on record about one node.

@@ -235,6 +235,8 @@ impl Status {
         let has_looked = self.sight == Sight::Clear && !self.nodes.is_empty() && (is_plain_to_see || self.is_complete);
         let is_undecided = match key.subject() {
             Subject::Node(node) => self.nodes.get(node).is_none_or(|node| node.undecided.contains(&key)),
+            // What answers in place of the nodes does not show that they are back.
+            Subject::Cluster if key == Key::Stopped && self.is_intercepted => self.bookings != Bookings::Yes,
             Subject::Cluster => self.undecided.contains(&key),
             // A cut may last behind the graver problem of one of its ends.
             Subject::Link(one, other) => {

@@ -8,7 +8,7 @@ use crate::lookout::Lookout;
 use crate::policy::{BOOKING_COUNTS_FOR, BOOKING_TAKES, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
 use crate::problem::Finding;
 use crate::tracks::Tracks;
-use crate::{Contact, Fault, Key};
+use crate::{Contact, Fault, Key, Scope};
 
 /// All that speaks for and against a stop at one moment.
 pub struct Stop<'a> {
@@ -88,8 +88,7 @@ impl Stop<'_> {
         let experience = &self.tracks.experience;
         let counts = |at: Timestamp| self.lookout.now.since(at) <= BOOKING_COUNTS_FOR && self.follows_failures(at);
         let others_book = experience.telling_success().is_some_and(counts) && experience.failures.is_none();
-        let has_all_nodes = self.tracks.by_gateways.as_ref().is_some_and(|recorded| !recorded.watch_others);
-        others_book && has_all_nodes && !self.diagnosis.any_answers
+        others_book && self.scope() == Some(Scope::Same) && !self.diagnosis.any_answers
     }
 
     /// Returns whether the gateways have no stop, and have seen a booking that disproves one.
@@ -121,8 +120,11 @@ impl Stop<'_> {
 
     /// Returns whether none of a page's nodes answers, while the gateways watch further ones and have no stop.
     fn is_left_to_gateways(&self) -> bool {
-        let watch_others = self.tracks.by_gateways.as_ref().is_some_and(|recorded| recorded.watch_others);
-        watch_others && !self.diagnosis.any_answers && !self.tracks.is_recorded(Key::Stopped)
+        self.scope() == Some(Scope::Wider) && !self.diagnosis.any_answers && !self.tracks.is_recorded(Key::Stopped)
+    }
+
+    fn scope(&self) -> Option<Scope> {
+        self.tracks.by_gateways.as_ref().map(|recorded| recorded.scope)
     }
 
     /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes

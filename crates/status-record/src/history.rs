@@ -100,6 +100,7 @@ impl History {
 
         for mut incident in own.iter().cloned() {
             incident.found_at = sighted.filter(|at| incident.is_open() && *at > incident.began);
+            incident.seen_for_ms = seen_before_maintenance(&incident, own);
             incident.shift(self.ahead_ms);
             history.add(incident, self.incidents.len(), &gateway_outages);
         }
@@ -226,6 +227,17 @@ impl History {
             _ => self.watched.covers(own.span()) && own.subject.iter().all(was_watched),
         }
     }
+}
+
+/// Returns for how long a browser has seen one of its `own` incidents, if the node was out of service at its next look. That ends the
+/// incident, whatever the condition of the node.
+fn seen_before_maintenance(incident: &Incident, own: &[Incident]) -> Option<u64> {
+    let is_problem = incident.kind.is_of_node() && incident.kind != Kind::Maintenance;
+    let end = incident.ended.filter(|_| is_problem && incident.end == Some(End::Unseen))?;
+    own.iter().find(|one| one.is_about(Kind::Maintenance, &incident.subject) && widened(one.span()).contains(&end))?;
+
+    let last_gap = times_of(own, &[Kind::Unwatched, Kind::Network]).within(incident.span()).last();
+    Some(last_gap.map_or(end, |gap| gap.start).saturating_sub(incident.began))
 }
 
 /// Returns whether the gateways and the browser speak of the same incident. Two notes are never joined.

@@ -155,7 +155,7 @@ pub struct Incident {
     pub is_beginning_unseen: bool,
     /// It was open when the record of its gateway was last loaded, and ends there only because no other record has it.
     pub may_go_on: bool,
-    /// For how long the gateways have seen it, if it has ended while none ran. The next run may only know it by another name.
+    /// For how long it was seen, if it has ended unseen and may have gone on under another name.
     pub seen_for_ms: Option<u64>,
     /// Since when it was seen without a gap, if it was there already when somebody began to watch.
     pub found_at: Option<u64>,

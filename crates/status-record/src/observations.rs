@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, Status};
+use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, Scope, Status};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -55,7 +55,7 @@ impl History {
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
-        recorded.watch_others = self.watches_nodes_beside(keys);
+        recorded.scope = self.scope(keys);
         recorded.present.extend(self.present_nodes(keys, now_ms));
 
         for cut in &self.recurring_links {
@@ -101,12 +101,15 @@ impl History {
         site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
     }
 
-    /// Returns whether the gateways watch a node that a list with these `keys` lacks. One without any of theirs may be that of
-    /// another cluster.
-    fn watches_nodes_beside(&self, keys: &[String]) -> bool {
+    /// Compares the nodes that the gateways watch now with those that have these `keys`.
+    fn scope(&self, keys: &[String]) -> Scope {
         let is_watched = |times: &&Spans| times.overlaps(OPEN - 1..OPEN);
         let listed = keys.iter().filter_map(|key| self.watched_nodes.get(key)).filter(is_watched).count();
-        listed > 0 && self.watched_nodes.values().filter(is_watched).count() > listed
+        match self.watched_nodes.values().filter(is_watched).count() {
+            _ if listed == 0 => Scope::Other,
+            watched if watched > listed => Scope::Wider,
+            _ => Scope::Same,
+        }
     }
 
     /// Returns the problems that only travellers may have met with, and of which the last word is that of a lost record. Their nodes

@@ -2,6 +2,7 @@
 //! entry is outdated as soon as another gateway sees that it is not so.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::witness::{Witness, widened};
@@ -45,8 +46,11 @@ fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Span
 
     let mut outdated = Vec::new();
     for entry in witness.times_of(topic) {
-        // One that begins with a run may only continue that of the last run.
-        let from = witness.pauses().find(|pause| pause.end == entry.start).map_or(entry.start, |pause| pause.start);
+        // One that the last run had too may only have been continued.
+        let spans_pause = |pause: &Range<u64>| {
+            pause.end == entry.start && witness.times_of(topic).any(|last| last.end == pause.start)
+        };
+        let from = witness.pauses().find(spans_pause).map_or(entry.start, |pause| pause.start);
         for unseen in blind.within(from..entry.end) {
             let denial = denied.within(unseen.clone()).find(|denial| denial.end - denial.start >= TOLERANCE_MS);
             let blind_until = blind.within(unseen.start..OPEN).next().map_or(unseen.end, |span| span.end);

@@ -299,10 +299,7 @@ impl Recorder {
         if !open.is_in_sight {
             // What a new run rules out at its first look has not been there in that run.
             let is_first_look = open.is_inherited && moment.now_ms < self.began_ms + FINDS_ALL_WITHIN_MS;
-            // A maintenance ends the incidents of its node, whatever its condition.
-            let is_in_service = key.nodes().iter().all(|node| status.nodes[*node].maintenance.is_none());
-            let at = if is_first_look { self.began_ms } else { moment.now_ms };
-            return Some((at, is_in_service.then_some(End::Unseen)));
+            return Some((if is_first_look { self.began_ms } else { moment.now_ms }, Some(End::Unseen)));
         }
 
         // Without a success, bookings are known to have failed only until the last attempt.

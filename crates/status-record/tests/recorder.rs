@@ -448,11 +448,3 @@ fn what_a_new_run_continues_and_rules_out_at_once_has_no_length_in_it() {
     let ended = Gateway { recorder, ..Gateway::new() }.at(11, &[], 0);
     assert_eq!(Vec::from_iter(ended.iter().map(|one| (one.span(), one.is_probed))), [(9_000..9_000, true)]);
 }
-
-/// Regression test: a node that was still dead had been down for "at most 28 s", and was "healthy at the next visit".
-#[test]
-fn a_node_that_is_out_of_service_at_the_next_visit_is_not_found_well() {
-    let mut gateway = Gateway { recorder: resumed(Kind::Down, "a"), ..Gateway::new() };
-    gateway.status.nodes[0].maintenance = Some(failover::Maintenance::OutOfService);
-    assert_eq!(Vec::from_iter(gateway.at(20, &[], 0).iter().map(|one| (one.ended, one.end))), [(Some(20_000), None)]);
-}

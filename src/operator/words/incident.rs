@@ -99,7 +99,8 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     sentences.extend(shown(status).iter().filter(is_news).map(|advice| remedy(advice, status)));
 
     let news = sentences.join(" ");
-    if alert.ended.iter().any(|problem| problem.key.is_of_bookings()) { news } else { after_bookings(status, &news) }
+    let have_resumed = alert.ended.iter().any(|problem| problem.key.is_of_bookings()) && !alert.was_way_at_fault;
+    if have_resumed { news } else { after_bookings(status, &news) }
 }
 
 #[cfg(test)]
@@ -182,7 +183,7 @@ mod tests {
             Alert { ended: vec![problem(Key::Stopped, Fault::Stopped)], was_way_at_fault: true, ..Alert::default() };
         assert_eq!(
             english(|| alert_text(&alert, &well(3))),
-            "This page reaches the nodes again. 3 of 3 nodes are healthy."
+            "Bookings continue. This page reaches the nodes again. 3 of 3 nodes are healthy."
         );
     }
 

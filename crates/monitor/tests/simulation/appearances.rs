@@ -3,7 +3,7 @@
 use failover::{Check, Duration, Failover, FailureReason, NodeState, NodeUrl, Policy, Role, Timestamp};
 use monitor::{
     Bookings, Experience, FailsAt, Failures, Fault, Key, Member, Monitor, NodeFacts, Notifier, Observation, Obstacle,
-    PeerReport, PeerTest, Recorded, Remedy, Reply, View,
+    PeerReport, PeerTest, Recorded, Remedy, Reply, Scope, View,
 };
 use serde_json::json;
 
@@ -341,11 +341,11 @@ fn a_node_is_not_down_if_the_gateways_have_not_missed_it_long_after_the_page_has
 /// Regression test: a browser whose own list had one dead node said "Bookings stopped", while everybody booked at the others.
 #[test]
 fn the_death_of_all_listed_nodes_is_no_stop_while_the_gateways_watch_others_and_have_none() {
-    for (watch_others, problems, is_stopped) in
-        [(true, vec![], false), (true, vec![Key::Stopped], true), (false, vec![], true)]
+    for (scope, problems, is_stopped) in
+        [(Scope::Wider, vec![], false), (Scope::Wider, vec![Key::Stopped], true), (Scope::Same, vec![], true)]
     {
         let mut observer = Observer::settled();
-        let on_record = Recorded { watch_others, ..recorded(&problems) };
+        let on_record = Recorded { scope, ..recorded(&problems) };
         observer.monitor.handle([Observation::Recorded(Some(on_record))], observer.now);
         observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
         observer.pass(15);
@@ -378,14 +378,17 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
 #[test]
 fn the_way_from_a_page_is_blamed_only_while_others_go_on_booking() {
     let failures = Failures { since: Timestamp::ZERO, attempts: 20, at: FailsAt::Booking };
-    for (seconds, failures) in [(31, None), (1, Some(failures))] {
+    for (seconds, failures, scope) in
+        [(31, None, Scope::Same), (1, Some(failures), Scope::Same), (1, None, Scope::Other)]
+    {
         let mut observer = Observer::settled();
         observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
         observer.pass(15);
         let booked = Experience { succeeded_at: Some(observer.now), failures, ..Experience::default() };
-        observer
-            .monitor
-            .handle([Observation::Recorded(Some(recorded(&[]))), Observation::Bookings(booked)], observer.now);
+        observer.monitor.handle(
+            [Observation::Recorded(Some(Recorded { scope, ..recorded(&[]) })), Observation::Bookings(booked)],
+            observer.now,
+        );
         observer.pass(seconds);
 
         assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);

@@ -39,6 +39,7 @@ fn a_limiter_that_trips_during_a_stop_leaves_bookings_unconfirmed_and_gives_no_a
 
     assert_eq!((page.status().bookings, page.told(Key::Stopped)), (Bookings::Unknown, (1, 0)));
     assert_eq!(page.told(Key::FailingCalls(1)), (0, 0));
+    assert!(!page.status().rules_out(Key::Stopped));
 }
 
 #[test]

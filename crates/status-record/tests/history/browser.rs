@@ -1,5 +1,7 @@
 //! What the browser adds to the records of the gateways, and what is said of bookings during an incident.
 
+use monitor::Scope;
+
 use super::*;
 
 #[test]
@@ -211,13 +213,13 @@ fn a_problem_of_a_node_that_the_list_of_the_browser_lacks_counts_while_its_recor
 }
 
 #[test]
-fn a_page_is_told_that_the_gateways_watch_further_nodes_only_if_it_lists_one_of_theirs() {
+fn a_page_is_told_how_the_nodes_of_the_gateways_compare_with_its_own() {
     let history = history(&[&of_page(of_three_nodes(page(&[(Watched, 1, NOW)], 0)))]);
-    let is_told = |listed: &str| {
-        let observations = history.observations(&words(listed), None, NOW * 1_000, failover::Timestamp::ZERO);
-        observations.iter().any(|one| matches!(one, monitor::Observation::Recorded(Some(all)) if all.watch_others))
+    let scope = |listed: &str| match history.observations(&words(listed), None, NOW * 1_000, Timestamp::ZERO).pop() {
+        Some(Observation::Recorded(Some(recorded))) => Some(recorded.scope),
+        _ => None,
     };
-    assert_eq!(["a", "a b c", "x"].map(is_told), [true, false, false]);
+    assert_eq!(["a", "a b c", "x"].map(scope), [Scope::Wider, Scope::Same, Scope::Other].map(Some));
 }
 
 /// Regression test: "Bookings stopped, ongoing" stood beside "Last booking: 1 s ago" in a browser with too short a timeout.
@@ -233,4 +235,13 @@ fn an_open_stop_of_the_browser_is_not_listed_while_a_gateway_reaches_the_nodes_t
     for absence in [Down, Maintenance] {
         assert!(is_listed(&[(Watched, 1, NOW), (absence, 900, NOW)]), "{absence:?}");
     }
+}
+
+/// Regression test: a node that was still dead had been down for "at most 28 s", and was "healthy at the next visit".
+#[test]
+fn a_node_that_is_out_of_service_at_the_next_visit_was_down_for_at_least_the_time_that_was_watched() {
+    let down = Incident { end: Some(End::Unseen), ..own((Down, 100, 500), "") };
+    let all = [down, own((Unwatched, 120, 500), ""), own((Maintenance, 500, 600), "")];
+    let seen_for = |own| History::default().with_browser(own).incidents.last().unwrap().seen_for_ms;
+    assert_eq!([seen_for(&all), seen_for(&all[..2])], [Some(20_000), None]);
 }

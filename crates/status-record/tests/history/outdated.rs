@@ -56,6 +56,9 @@ fn what_a_gateway_continues_without_sight_is_outdated_if_another_has_seen_it_end
         let other = |ended| [ALWAYS, (kind, 100, ended), (Stopped, 134, NOW)];
         assert_eq!(of_kind(kind, &returned, &other(122)), [(kind, 100, 122)]);
         assert_eq!(of_kind(kind, &returned, &other(NOW)), [(kind, 100, NOW)]);
+
+        let found_anew = [returned[0], returned[2], returned[3], returned[4]];
+        assert_eq!(of_kind(kind, &found_anew, &[(Watched, 1, 130)]), [(kind, 142, NOW)]);
     }
 }
 

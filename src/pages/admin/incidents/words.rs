@@ -133,7 +133,8 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
         facts.push(record().none_succeeded.fill([&length(incident, 0)]));
     }
     if let Some(end) = incident.end {
-        let is_unseen = end == End::Unseen && (is_shared || is_episode(incident.kind));
+        let is_unseen =
+            end == End::Unseen && (is_shared || incident.seen_for_ms.is_some() || is_episode(incident.kind));
         facts.push((if is_unseen { record().end_unseen } else { text.how_it_ended(end) }).to_owned());
     }
     if incident.is_time_uncertain {
@@ -145,8 +146,8 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     facts.join(" · ")
 }
 
-/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning, or the gateways did not see its
-/// end. It is an upper one if this browser has found it to be over, and no bound if its beginning is unknown too.
+/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning, or it may have gone
+/// on. It is an upper one if this browser has found it to be over, and no bound if its beginning is unknown too.
 pub fn length(incident: &Incident, now_ms: u64) -> String {
     if let Some(ms) = incident.seen_for_ms {
         return problems().or_more.fill([&lasted(ms, true)]);
