@@ -81,11 +81,11 @@ impl Notifier {
             status.problem(Key::Stopped).is_some_and(|stop| !stop.is_confirmed && stop.clearing_since.is_none());
         let is_quiet = is_quiet || status.is_settling || may_have_stopped;
 
-        if status.is_stopped() && status.answering() == 0 {
-            self.unwitnessed_at = Some(now);
-        }
         if status.is_stopped() {
             self.was_way_at_fault = status.is_way_at_fault;
+            if status.answering() == 0 {
+                self.unwitnessed_at = Some(now);
+            }
         }
         let lacks_witness = self.unwitnessed_at.is_some_and(|at| now.since(at) < RECONNECTS_WITHIN);
 

@@ -91,7 +91,8 @@ impl Lockout<'_> {
         // An entry outlasts the first read that is served, until it has shown whether travellers fail at the next step.
         let inner = narrowed(account.span());
         let held_from = account.ended.unwrap_or(own.heard_at).saturating_sub(HELD_FOR_MS);
-        if !booked.overlaps(inner.clone()) && !(inner.start < held_from && reads.overlaps(inner.start..held_from)) {
+        let was_read_served = inner.start < held_from && reads.overlaps(inner.start..held_from);
+        if !was_read_served && !booked.overlaps(inner) {
             return vec![account.span()];
         }
 

@@ -357,6 +357,11 @@ mod tests {
     }
 
     #[test]
+    fn not_everything_is_said_to_work_while_a_member_outside_the_list_is_suspected() {
+        assert_eq!(told(&changed(well(2), |status| status.size = 3))[0], "Bookings continue.");
+    }
+
+    #[test]
     fn a_member_outside_the_list_is_no_spare() {
         let status = changed(well(2), |status| (status.size, status.unlisted) = (3, 1));
         assert_eq!(told(&status)[0], "Bookings continue.");
