@@ -27,6 +27,16 @@ fn it_has_still_ended_by_removal_when_the_node_is_listed_again() {
     assert_eq!(end(record), Some(End::Removed));
 }
 
+#[test]
+fn a_cut_ends_by_removal_only_if_one_of_its_ends_has_left_the_list() {
+    let of_link = |ends: [usize; 2]| {
+        let mut record = restarted(LinkCut, &[0, 2]);
+        record.ended[0].nodes = ends.to_vec();
+        end(record)
+    };
+    assert_eq!([[0, 1], [0, 2]].map(of_link), [Some(End::Removed), Some(End::Unseen)]);
+}
+
 /// Regression test: "at most 20 s" was said of faults that went on behind another, under another name, or off the list.
 #[test]
 fn whatever_ends_with_a_restart_is_known_to_have_lasted_until_the_gateway_stopped() {

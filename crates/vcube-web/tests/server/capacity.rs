@@ -70,7 +70,8 @@ async fn one_address_is_refused_before_it_has_every_place_and_the_log_names_it()
     let preflight = [("origin", "http://b.example"), ("access-control-request-method", "POST")];
     assert_eq!(gateway.ask("OPTIONS /node/0/reservations/", &preflight).await.status, 204);
     // Regression test: `/admin` said that bookings continued, while those that hung had filled the gateway.
-    assert!(gateway.ask("GET /status.json", &[]).await.text.contains(r#""isFull":true"#));
+    let record = gateway.ask("GET /status.json", &[]).await;
+    assert_eq!((record.status.as_u16(), record.text.contains(r#""isFull":true"#)), (200, true));
     assert_eq!(gateway.ask("GET /status.json?before=1", &[]).await.status, 503);
     // Only Linux has further loopback addresses.
     if cfg!(target_os = "linux") {
