@@ -77,14 +77,10 @@ impl<'a> Booker<'a> {
     /// Reserves the next seat once, at any node other than `away`.
     async fn book(&mut self, away: Option<usize>) {
         let nodes: Vec<usize> = (0..self.world.cluster.len()).filter(|node| Some(*node) != away).collect();
-        self.book_at(&nodes).await;
-    }
-
-    async fn book_at(&mut self, nodes: &[usize]) {
         let wanted = &self.wanted[self.booked.len()];
         let began = Instant::now();
         loop {
-            for node in nodes {
+            for node in &nodes {
                 let there = self.client.at(self.world.cluster.url(*node));
                 // With a key, repeating a reservation whose answer was lost has no further effect.
                 if let Ok(answer) = there.book(wanted, Some(&format!("key-{}", wanted.seat_id))).await
@@ -257,9 +253,8 @@ async fn the_live_page_goes_on(how: How) {
         println!("{how:?}: the stream of {section} goes on after {gap:.0} ms");
         assert!(gap < BOUND.as_millis() as f64, "{section}: {gap}");
     }
-    // The displayed figures come from the streaming node, so another reservation there has to appear.
-    booker.book_at(&[streaming_node(&world).await]).await;
-    wait_for_figure_of_streaming_node(&world).await;
+    booker.book(Some(node)).await;
+    wait_for_figure_of_leader(&world).await;
     for section in SECTIONS {
         let state = world.browser.attribute(&format!("[data-testid={section}]"), "data-state").await;
         assert_eq!(state.as_deref(), Some("ready"), "{section}");
@@ -273,12 +268,15 @@ async fn streaming_node(world: &World) -> usize {
     usize::try_from(world.browser.run(last_live).await.as_u64().expect("a node")).unwrap()
 }
 
-/// After an election, the stream may move once more, to a node with other figures.
-async fn wait_for_figure_of_streaming_node(world: &World) {
+/// The page displays the figures of the leader, whichever node sends the stream.
+async fn wait_for_figure_of_leader(world: &World) {
     let began = Instant::now();
     loop {
-        let node = world.cluster.client(streaming_node(world).await).unwrap();
-        let counted = node.get("/api/metrics/reservations/current").await.unwrap().value()["totalReservations"].clone();
+        let mut counted = Value::Null;
+        if let Some(leader) = world.cluster.leader().await {
+            let metrics = world.cluster.client(leader).unwrap().get("/api/metrics/reservations/current").await;
+            counted = metrics.unwrap().value()["totalReservations"].clone();
+        }
         let shown = world
             .browser
             .run("return parseInt(document.querySelector('[data-testid=producers] dd')?.textContent)")
@@ -287,7 +285,7 @@ async fn wait_for_figure_of_streaming_node(world: &World) {
             return;
         }
 
-        assert!(began.elapsed() < BOUND, "the page shows {shown} reservations, and its node has counted {counted}");
+        assert!(began.elapsed() < BOUND, "the page shows {shown} reservations, and the leader has counted {counted}");
         tokio::time::sleep(PAUSE).await;
     }
 }
