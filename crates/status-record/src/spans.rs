@@ -55,6 +55,11 @@ impl Spans {
         self.within(span).next().is_some()
     }
 
+    /// Returns whether its last span has not ended.
+    pub fn is_open(&self) -> bool {
+        self.0.last().is_some_and(|span| span.end == OPEN)
+    }
+
     pub fn covers(&self, span: Range<u64>) -> bool {
         self.within(span.clone()).next() == Some(span)
     }

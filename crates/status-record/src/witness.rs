@@ -147,8 +147,7 @@ impl Witness {
 
     /// Returns the links that count as cut because they keep failing.
     pub fn recurring_links(&self) -> impl Iterator<Item = &Incident> {
-        let is_outdated =
-            |topic: &Topic| self.discounted.get(topic).is_some_and(|times| times.overlaps(OPEN - 1..OPEN));
+        let is_outdated = |topic: &Topic| self.discounted.get(topic).is_some_and(Spans::is_open);
         let of_links = self.incidents.iter().filter(move |(topic, _)| topic.0 == Kind::LinkCut && !is_outdated(topic));
         of_links.filter_map(|(_, cuts)| {
             let open = cuts.iter().find(|cut| cut.is_open())?;
@@ -178,11 +177,8 @@ impl Witness {
                 .chain(&self.unreported)
                 .any(|one| one.is_open() && one.subject.contains(node))
         };
-        self.runs
-            .iter()
-            .filter(|run| run.span.end == OPEN && self.attentive_now.overlaps(OPEN - 1..OPEN))
-            .flat_map(|run| &run.nodes)
-            .filter(move |node| !is_missed(node))
+        let present = self.runs.last().filter(|_| self.attentive_now.is_open());
+        present.into_iter().flat_map(|run| &run.nodes).filter(move |node| !is_missed(node))
     }
 
     /// Returns when it has checked a node.
