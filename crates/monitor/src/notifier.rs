@@ -24,8 +24,6 @@ pub struct Notifier {
     known: BTreeMap<Key, Known>,
     /// When no node answered last, so that nobody could tell which of them were down.
     unwitnessed_at: Option<Timestamp>,
-    /// When bookings last seemed to have stopped, others were booking.
-    was_way_at_fault: bool,
 }
 
 #[derive(Debug)]
@@ -39,6 +37,8 @@ struct Known {
     is_assumed_told: bool,
     /// The kinds of fault as which it was told. A node may go from unreachable to down, which has another remedy.
     told_as: Vec<&'static str>,
+    /// Of a stop: others were booking when it was last seen.
+    was_way_at_fault: bool,
 }
 
 impl Known {
@@ -54,13 +54,7 @@ impl Known {
 impl Notifier {
     /// What is wrong from the start counts as told, unless an earlier page has left an alert `pending_for` some time.
     pub const fn new(pending_for: Option<Duration>, now: Timestamp) -> Self {
-        Self {
-            started: now,
-            carried_over: pending_for,
-            known: BTreeMap::new(),
-            unwitnessed_at: None,
-            was_way_at_fault: false,
-        }
+        Self { started: now, carried_over: pending_for, known: BTreeMap::new(), unwitnessed_at: None }
     }
 
     /// Forgets what was told about nodes, because their positions may mean other machines in a new list. An alert that is waiting
@@ -81,11 +75,8 @@ impl Notifier {
             status.problem(Key::Stopped).is_some_and(|stop| !stop.is_confirmed && stop.clearing_since.is_none());
         let is_quiet = is_quiet || status.is_settling || may_have_stopped;
 
-        if status.is_stopped() {
-            self.was_way_at_fault = status.is_way_at_fault;
-            if status.answering() == 0 {
-                self.unwitnessed_at = Some(now);
-            }
+        if status.is_stopped() && status.answering() == 0 {
+            self.unwitnessed_at = Some(now);
         }
         let lacks_witness = self.unwitnessed_at.is_some_and(|at| now.since(at) < RECONNECTS_WITHIN);
 
@@ -96,6 +87,7 @@ impl Notifier {
             }
 
             let known = self.see(problem, now);
+            known.was_way_at_fault = problem.key == Key::Stopped && status.is_way_at_fault;
             let has_to_wait =
                 is_quiet || (lacks_witness && !problem.key.is_of_bookings() && problem.key != Key::Offline);
             if !known.is_told() && !has_to_wait && known.waited(now) >= delay {
@@ -112,7 +104,7 @@ impl Notifier {
             }
             if was_told {
                 alert.ended.push(known.problem);
-                alert.was_way_at_fault |= *key == Key::Stopped && self.was_way_at_fault;
+                alert.was_way_at_fault |= known.was_way_at_fault;
             }
             false
         });
@@ -151,6 +143,7 @@ impl Notifier {
             first_seen: problem.since,
             last_seen: now,
             is_assumed_told: is_told,
+            was_way_at_fault: false,
             waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
             told_as: Vec::from_iter(is_told.then_some(problem.recorded_as.as_str())),
         });
