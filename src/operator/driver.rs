@@ -210,11 +210,7 @@ impl Driver {
         if !self.visible.get() && !watches_while_hidden {
             return Sight::Paused;
         }
-        // A full gateway serves nothing but its record, which the failover does not hear of.
-        let is_any_full = !self.operator.gateways.read().full.is_empty();
-        if (self.operator.cluster.overview().read().local_fault.is_some() && !is_any_full)
-            || self.reaches_only_intermediary()
-        {
+        if self.operator.cluster.overview().read().local_fault.is_some() || self.reaches_only_intermediary() {
             return Sight::Offline { has_network: !self.operator.cluster.is_device_offline() };
         }
         Sight::Clear

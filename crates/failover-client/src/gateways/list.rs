@@ -164,6 +164,10 @@ impl GatewayList {
         self.first_up(&self.all()).is_some()
     }
 
+    pub fn is_any_busy(&self) -> bool {
+        self.all().into_iter().any(|gateway| self.state(gateway) == GatewayState::Busy)
+    }
+
     pub fn origin(&self, gateway: usize) -> Rc<str> {
         Rc::clone(&self.gateways[gateway].origin)
     }

@@ -7,7 +7,7 @@ use failover::{NodeUrl, Timestamp};
 use futures_util::future::{Either, LocalBoxFuture, select};
 use serde_json::Value;
 
-use super::list::GatewayState;
+use super::list::{GatewayList, GatewayState};
 use super::routes::Destination;
 use super::{Gateways, Sighting};
 use crate::http::{Incoming, Request, Resend, Response, Transport, TransportError};
@@ -58,7 +58,7 @@ pub(super) enum Forwarding {
     /// There is a response, either of the node or with the gateway's own error.
     Responded(Incoming, Option<GatewayError>),
     Failed(TransportError),
-    /// The request was cancelled, because its gateway is no longer up whereas another one is.
+    /// The request was cancelled, because its gateway is no longer up whereas another one is, or is merely full.
     Abandoned,
     /// The call was not sent, because its gateway leads to another cluster.
     Withheld,
@@ -74,6 +74,10 @@ impl Forwarding {
     /// Returns whether the gateway has said that it has not passed the request on.
     pub fn was_rejected(&self) -> bool {
         matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
+    }
+
+    const fn is_busy(&self) -> bool {
+        matches!(self, Self::Responded(_, Some(GatewayError::Busy)))
     }
 
     /// Returns whether the gateway has said that its connection to the node has failed.
@@ -112,6 +116,7 @@ impl Forwarding {
 }
 
 /// Why another gateway may bring an answer that one has not.
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Obstacle {
     /// The gateway has turned the request away, or the request has been withdrawn from it.
     Declined,
@@ -189,7 +194,12 @@ impl Gateways {
                 }
             }
 
-            let forwarding = self.forward(gateway, &untried, &request, &destination, &*transport).await;
+            // The response of a full gateway shows that this device has a network, which the failure of a dead one does not.
+            let is_given_up = |list: &GatewayList| {
+                let has_better_gateway = may_resend && !list.is_up(gateway) && list.first_up(&untried).is_some();
+                has_better_gateway || (!is_write && list.state(gateway) == GatewayState::Down && list.is_any_busy())
+            };
+            let forwarding = self.forward(gateway, is_given_up, &request, &destination, &*transport).await;
             if matches!(forwarding, Forwarding::Withheld) {
                 continue;
             }
@@ -201,7 +211,8 @@ impl Gateways {
                 self.0.list.borrow_mut().avoid_for(node, blind);
             }
 
-            let tries_next_gateway = match self.find_obstacle(gateway, &forwarding, is_write).await {
+            let obstacle = self.find_obstacle(gateway, &forwarding, is_write).await;
+            let tries_next_gateway = match obstacle {
                 None => false,
                 Some(Obstacle::Declined) => true,
                 Some(Obstacle::Gateway) => may_resend,
@@ -218,7 +229,9 @@ impl Gateways {
             // or mark it as out of service.
             let tells_less =
                 last_forwarding.is_unreachable() && (forwarding.has_missed_node() || forwarding.was_rejected());
-            if !tells_less {
+            let is_dead = obstacle == Some(Obstacle::Gateway) || matches!(forwarding, Forwarding::Abandoned);
+            let hides_full_gateway = !is_write && last_forwarding.is_busy() && is_dead;
+            if !tells_less && !hides_full_gateway {
                 last_gateway = Some(gateway);
                 last_forwarding = forwarding;
             }
@@ -275,17 +288,15 @@ impl Gateways {
         self.read(|list| list.first_up(untried).is_some_and(|next| list.is_listed(next)))
     }
 
-    /// Sends the request through one gateway. If it may be sent again, it is abandoned as soon as one of the `untried`
-    /// gateways is up whereas this one is not.
+    /// Sends the request through one gateway, and abandons it as soon as that `is_given_up`.
     async fn forward(
         &self,
         gateway: usize,
-        untried: &[usize],
+        is_given_up: impl Fn(&GatewayList) -> bool,
         request: &Request,
         destination: &Destination,
         transport: &dyn Transport,
     ) -> Forwarding {
-        let may_resend = request.resend != Resend::Never;
         let sending = pin!(async {
             let checked_node = destination.node.as_ref().filter(|_| request.is_health_check);
             let waiting = Waiting { gateways: self, gateway, sent_at: self.now(), checked_node };
@@ -293,10 +304,8 @@ impl Gateways {
             waiting.end();
             forwarding
         });
-        let better_gateway =
-            pin!(self.wait_until(|list| may_resend && !list.is_up(gateway) && list.first_up(untried).is_some()));
 
-        match select(sending, better_gateway).await {
+        match select(sending, pin!(self.wait_until(is_given_up))).await {
             Either::Left((forwarding, _)) => forwarding,
             Either::Right(_) => Forwarding::Abandoned,
         }

@@ -303,6 +303,23 @@ fn a_write_goes_around_a_full_gateway_that_refuses_even_the_preflight() {
     }
 }
 
+/// Regression test: the page said that its own connection might be down.
+#[test]
+fn the_fault_is_not_local_while_one_gateway_is_full_and_the_others_are_dead() {
+    for (full, death) in GATEWAYS.into_iter().flat_map(|full| [(full, REFUSED), (full, Reaction::Hang)]) {
+        let mut stage = stage();
+        for gateway in GATEWAYS.iter().chain(&["/node/", "/healthz"]) {
+            stage.script_url(gateway, always(death.clone()));
+        }
+        stage.script_url(full, always(json(503, r#"{"error":"gateway_busy"}"#)));
+        let api = stage.api;
+        assert!(stage.run(submit(api.get("/x"))).is_err());
+        stage.advance(3_000);
+
+        assert_eq!(api.snapshot().local_fault, None, "{full}");
+    }
+}
+
 #[test]
 fn without_any_gateway_the_fault_is_local_and_the_token_has_gone_nowhere_else() {
     let mut stage = stage();
