@@ -75,7 +75,10 @@ pub fn explanation(status: &Status) -> String {
     match Severity::of(status) {
         Severity::Offline if is_device_offline(status) => return evidence().check_device.to_owned(),
         Severity::Offline => return connection().local_fault_text.to_owned(),
-        Severity::Unreachable => return String::new(),
+        Severity::Unreachable => {
+            let failing = status.problem(Key::FailingBookings);
+            return failing.map(|problem| statement(problem.fault, &[]) + ".").unwrap_or_default();
+        }
         Severity::Checking if !status.is_checked() => return String::new(),
         _ => {}
     }
@@ -307,6 +310,13 @@ mod tests {
         let fault = Fault::FailingBookings { attempts: 0, at: FailsAt::Read(Read::Seats) };
         let status = changed(failing_bookings(), |status| status.problems[0].fault = fault);
         assert_eq!(told(&status)[2], "Travellers cannot load the seats.");
+    }
+
+    #[test]
+    fn a_page_that_reaches_no_node_says_that_the_gateways_see_bookings_fail() {
+        let failing = failing_bookings().problems[0];
+        let status = changed(with_dead(3, &[0, 1, 2]), |status| status.problems.insert(1, failing));
+        assert_eq!(told(&status)[2], "Bookings are failing.");
     }
 
     #[test]
