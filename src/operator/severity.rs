@@ -45,7 +45,8 @@ impl Severity {
             Contact::Steady if status.are_bookings_in_doubt() => Self::Checking,
             Contact::Steady => Self::Ok,
         });
-        let is_in_doubt = status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
+        let is_in_doubt =
+            status.may_have_cut() || status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
         let recurring = status.stops_recur.then_some(Self::Degraded);
         problems
             .chain(nodes)

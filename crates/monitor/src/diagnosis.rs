@@ -23,6 +23,8 @@ pub struct Diagnosis<'a> {
     /// When any node was last heard.
     heard_at: Timestamp,
     pub any_answers: bool,
+    /// Only a limiter, a firewall or a cache answers, in place of the nodes.
+    pub is_intercepted: bool,
     pub has_reports: bool,
     /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
     may_be_disconnected: bool,
@@ -58,6 +60,7 @@ impl<'a> Diagnosis<'a> {
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
             heard_at: nodes.iter().filter_map(Evidence::heard_at).max().unwrap_or_default(),
             any_answers,
+            is_intercepted: any_answers && nodes.iter().all(|node| !node.is_witness() || node.is_hidden_by_limiter()),
             has_reports: reports().next().is_some(),
             may_be_disconnected: !any_answers && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
             quorum_seen: None,
@@ -113,6 +116,11 @@ impl<'a> Diagnosis<'a> {
     pub fn may_have_frozen(&self, node: usize) -> bool {
         let evidence = &self.nodes[node];
         evidence.contact().answers() && evidence.heard_at().is_none_or(|at| self.heard_at.since(at) > SAME_ROUND)
+    }
+
+    /// Returns whether the node may have frozen, and its peers miss it too. Their failing tests then say nothing about its links.
+    pub fn seems_frozen(&self, node: usize) -> bool {
+        self.may_have_frozen(node) && self.failing_tests.iter().any(|(_, tested)| *tested == node)
     }
 
     pub fn reports_quorum(&self) -> bool {
@@ -341,11 +349,6 @@ impl<'a> Diagnosis<'a> {
     /// Returns when a node was last lost, of those that still are.
     pub fn lost_node_at(&self) -> Option<Timestamp> {
         self.nodes.iter().filter(|node| node.contact() == Contact::Lost).map(Evidence::contact_since).max()
-    }
-
-    /// Returns whether only a limiter, a firewall or a cache answers, in place of the nodes.
-    pub fn is_intercepted(&self) -> bool {
-        self.any_answers && self.witnesses().all(|node| self.nodes[node].is_hidden_by_limiter())
     }
 
     /// Returns whether only another cluster answers, at most of the addresses. It may have replaced the one that the observer knew,

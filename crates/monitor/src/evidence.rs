@@ -326,8 +326,13 @@ impl Evidence {
         self.contact
     }
 
-    /// Returns why its last check has failed. A node may also be lost while that check is still waiting.
+    /// Returns why its last check has failed, or that of the gateways if only a limiter answers. A node may also be lost while that
+    /// check is still waiting.
     pub fn failure(&self) -> Option<FailureReason> {
+        if self.on_record.failure.is_some() && self.is_hidden_by_limiter() {
+            return self.on_record.failure;
+        }
+
         let of_check = self.facts?.check.and_then(|check| check.result.err());
         of_check.or(self.facts?.reason.filter(|_| self.contact == Contact::Lost))
     }

@@ -17,7 +17,7 @@ use crate::policy::{
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
 use crate::status::majority;
-use crate::stop::Stop;
+use crate::stop::{Judgement, Stop};
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Sight, Status};
 
@@ -86,7 +86,8 @@ impl Monitor {
                 let has_network = self.lookout.has_network();
                 self.tracks.offline.update(Key::Offline, Finding::Certain(Fault::Offline { has_network }), now);
                 self.tracks.offline.confirm(CONFIRMED_AFTER, now);
-                self.status = self.summarise(&Diagnosis::new(&self.evidence), now);
+                let diagnosis = Diagnosis::new(&self.evidence);
+                self.status = self.summarise(&diagnosis, self.judge_stop(&diagnosis), now);
             }
         }
     }
@@ -167,11 +168,12 @@ impl Monitor {
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
-        let stop = self.stop(&diagnosis).finding();
+        let judgement = self.judge_stop(&diagnosis);
+        let stop = judgement.finding;
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
         }
-        if self.lookout.is_first_look() || self.stop(&diagnosis).is_refuted_by_record() {
+        if self.lookout.is_first_look() || judgement.is_refuted_by_record {
             // A stop from before a gap that is not found again has been over for some of that time. One that the gateways refute may
             // never have been real.
             self.tracks.stopped.finish_clearing();
@@ -180,7 +182,7 @@ impl Monitor {
             // What was written before a stop does not show that it is over.
             self.logs.forget_progress();
         }
-        if matches!(stop, Finding::Certain(_)) && !diagnosis.is_intercepted() {
+        if matches!(stop, Finding::Certain(_)) && !diagnosis.is_intercepted {
             self.lacked_majority = Some(now);
         }
         if stop == Finding::Absent {
@@ -199,11 +201,11 @@ impl Monitor {
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
         self.confirmation.review(&mut self.tracks, &diagnosis, &self.lookout);
-        self.status = self.summarise(&diagnosis, now);
+        self.status = self.summarise(&diagnosis, judgement, now);
     }
 
-    fn stop<'a>(&'a self, diagnosis: &'a Diagnosis<'a>) -> Stop<'a> {
-        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read }
+    fn judge_stop(&self, diagnosis: &Diagnosis<'_>) -> Judgement {
+        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read }.judge()
     }
 
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.
@@ -211,8 +213,8 @@ impl Monitor {
         self.tracks.experience.lost_at.is_some_and(|at| self.lookout.now.since(at) < FAILURES_SHOW_WITHIN)
     }
 
-    fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
-        let bookings = self.bookings(diagnosis);
+    fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
+        let bookings = self.bookings(diagnosis, stop.disproved_at);
         let is_complete = !self.lookout.is_opening();
         let pace = self.pace(diagnosis, bookings, is_complete);
         let nodes: Vec<NodeStatus> =
@@ -223,7 +225,7 @@ impl Monitor {
         sort::by_key(&mut problems, |problem| problem.key);
 
         let is_stopped = self.tracks.stopped.problem().is_some();
-        let can_serve = match self.stop(diagnosis).by_checks() {
+        let can_serve = match stop.by_checks {
             Finding::Absent => true,
             Finding::Unknown => !is_stopped,
             Finding::Present(_) | Finding::Certain(_) => false,
@@ -252,14 +254,12 @@ impl Monitor {
             awaits_booking: self.awaits_booking(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
-            is_settling: bookings == Bookings::Yes
-                && has_just_lost_node
-                && self.stop(diagnosis).disproved_at().is_none(),
+            is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             is_outsider: diagnosis.is_outsider(),
-            is_intercepted: diagnosis.is_intercepted(),
-            is_way_at_fault: self.stop(diagnosis).is_way_at_fault(),
+            is_intercepted: diagnosis.is_intercepted,
+            is_way_at_fault: stop.is_way_at_fault,
             leader,
             two_leaders: self.reign.rival(diagnosis),
             network: Network::of(diagnosis),
@@ -270,6 +270,7 @@ impl Monitor {
             unlisted_ids: unlisted_ids.or(is_complete.then(Vec::new)),
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
+            doubtful_links: self.tracks.doubtful_links(diagnosis),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,
         };
@@ -279,7 +280,7 @@ impl Monitor {
         status
     }
 
-    fn bookings(&self, diagnosis: &Diagnosis<'_>) -> Bookings {
+    fn bookings(&self, diagnosis: &Diagnosis<'_>, disproved_at: Option<Timestamp>) -> Bookings {
         let obstacle = self.tracks.stopped.problem().or(self.tracks.failing_bookings.problem());
         if obstacle.is_some() && self.lookout.sight == Sight::Clear {
             return Bookings::No;
@@ -290,7 +291,7 @@ impl Monitor {
 
         // Where the nodes can be asked, only a booking of this moment outranks their word.
         let counts_for = if diagnosis.reports_quorum() { FAILING_FOR } else { BOOKING_COUNTS_FOR };
-        if self.stop(diagnosis).disproved_at().is_some_and(|at| self.lookout.now.since(at) <= counts_for) {
+        if disproved_at.is_some_and(|at| self.lookout.now.since(at) <= counts_for) {
             return Bookings::Yes;
         }
 
@@ -422,6 +423,7 @@ impl Monitor {
             is_dependable: diagnosis.is_member(node)
                 && is_sound
                 && !tracks.cut_off.is_found()
+                && !diagnosis.seems_frozen(node)
                 && !may_fail_calls
                 && !has_yet_to_catch_up
                 && !is_learner

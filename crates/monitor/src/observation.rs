@@ -37,6 +37,8 @@ pub struct Recorded {
     pub problems: BTreeMap<Key, Timestamp>,
     /// Of the nodes whose absence is among them, those that are known to run. Any other one is down.
     pub unreachable: BTreeSet<usize>,
+    /// Why the checks of those that are down have failed.
+    pub failures: BTreeMap<usize, FailureReason>,
     /// The nodes that only a gateway reaches to which this page has no way. They are unreachable too.
     pub reached_elsewhere: BTreeSet<usize>,
     /// The nodes that they watch, and whose absence they do not have.
@@ -73,6 +75,7 @@ pub enum Scope {
 pub(crate) struct OnRecord {
     pub is_watched: bool,
     pub is_down: bool,
+    pub failure: Option<FailureReason>,
     pub is_unreachable: bool,
     pub is_reached_elsewhere: bool,
     pub present_at: Option<Timestamp>,
@@ -94,6 +97,7 @@ impl Recorded {
         OnRecord {
             is_watched: true,
             is_down: self.problems.contains_key(&Key::Absent(node)) && !is_unreachable,
+            failure: self.failures.get(&node).copied(),
             is_unreachable,
             is_reached_elsewhere,
             present_at: self.present.contains(&node).then_some(self.read_at),

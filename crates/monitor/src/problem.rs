@@ -56,6 +56,11 @@ impl Key {
         matches!(self, Self::Stopped | Self::FailingBookings)
     }
 
+    /// Returns the ends of the link that it is about.
+    pub(crate) const fn link(self) -> Option<(usize, usize)> {
+        if let Self::Link(one, other) = self { Some((one, other)) } else { None }
+    }
+
     pub fn nodes(self) -> Vec<usize> {
         match self.subject() {
             Subject::Cluster => Vec::new(),

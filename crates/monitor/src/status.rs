@@ -204,6 +204,9 @@ pub struct Status {
     pub unlisted: usize,
     /// The links that fail their tests now, including those of nodes that are cut off.
     pub(crate) failing_links: BTreeSet<(usize, usize)>,
+    /// The links that a majority cannot count on, even if they are no problem yet: they fail their tests, or were cut a moment ago
+    /// and have not passed one since.
+    pub(crate) doubtful_links: BTreeSet<(usize, usize)>,
     /// The problems of the cluster and of links that may exist without being active.
     pub(crate) undecided: Vec<Key>,
     /// The observer has had the time to find all that there is since it last was blind.
@@ -398,10 +401,11 @@ impl Status {
     /// Returns the nodes that cannot be taken out of service, which are those that [`Self::without`] has no answer for.
     pub fn not_spare(&self) -> Vec<usize> {
         let pair = |problem: &Problem| match (problem.key, problem.fault) {
-            (Key::Link(one, other), _) | (Key::Misconfigured(one), Fault::SameAs(other)) => Some([one, other]),
+            (Key::Misconfigured(one), Fault::SameAs(other)) => Some((one, other)),
             _ => None,
         };
-        let in_pairs: BTreeSet<usize> = self.problems.iter().filter_map(pair).flatten().collect();
+        let pairs = self.problems.iter().filter_map(pair).chain(self.unsound_links());
+        let in_pairs: BTreeSet<usize> = pairs.flat_map(|(one, other)| [one, other]).collect();
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = [None; 2];
@@ -441,16 +445,21 @@ impl Status {
     /// Returns how many cut links each of these nodes has to the others, if it has any.
     pub(crate) fn cuts_among(&self, is_among: impl Fn(usize) -> bool) -> BTreeMap<usize, usize> {
         let mut cuts = BTreeMap::new();
-        for problem in &self.problems {
-            if let Key::Link(one, other) = problem.key
-                && is_among(one)
-                && is_among(other)
-            {
-                *cuts.entry(one).or_default() += 1;
-                *cuts.entry(other).or_default() += 1;
-            }
+        for (one, other) in self.unsound_links().filter(|(one, other)| is_among(*one) && is_among(*other)) {
+            *cuts.entry(one).or_default() += 1;
+            *cuts.entry(other).or_default() += 1;
         }
         cuts
+    }
+
+    /// Returns whether a link between two nodes that are counted on may be cut.
+    pub fn may_have_cut(&self) -> bool {
+        !self.cuts_among(|node| self.nodes[node].is_dependable).is_empty()
+    }
+
+    fn unsound_links(&self) -> impl Iterator<Item = (usize, usize)> {
+        let cut = self.problems.iter().filter_map(|problem| problem.key.link());
+        cut.filter(|link| !self.doubtful_links.contains(link)).chain(self.doubtful_links.iter().copied())
     }
 }
 

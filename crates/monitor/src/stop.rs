@@ -19,23 +19,46 @@ pub struct Stop<'a> {
     pub has_read: bool,
 }
 
+/// What follows from that.
+#[derive(Clone, Copy)]
+pub struct Judgement {
+    pub finding: Finding,
+    /// What follows from the checks alone. `/health` goes by this, so that no client can change it.
+    pub by_checks: Finding,
+    /// When a booking has succeeded in spite of all that is wrong now.
+    pub disproved_at: Option<Timestamp>,
+    /// The gateways have seen such a booking, and have no stop.
+    pub is_refuted_by_record: bool,
+    /// A page reaches none of the site's nodes, while the gateways go on seeing bookings succeed.
+    pub is_way_at_fault: bool,
+}
+
 impl Stop<'_> {
-    pub fn finding(&self) -> Finding {
-        match self.by_checks() {
-            _ if self.disproved_at().is_some() => Finding::Absent,
-            // A gateway that has just started may have yet to find a stop again.
-            _ if self.is_left_to_gateways() && self.tracks.stopped.recorded().is_none() => Finding::Absent,
-            _ if self.tracks.is_recorded(Key::Stopped) && self.diagnosis.is_intercepted() => {
-                Finding::Certain(Fault::Stopped)
-            }
-            Finding::Unknown if self.agrees_with_record() => Finding::Certain(Fault::Stopped),
-            finding if self.awaits_next_booking(finding) => Finding::Unknown,
-            finding => finding,
+    pub fn judge(&self) -> Judgement {
+        let by_checks = self.by_checks();
+        let disproved_at = self.disproved_at();
+        let is_off_record = self.tracks.by_gateways.is_some() && !self.tracks.is_recorded(Key::Stopped);
+        Judgement {
+            finding: if disproved_at.is_some() { Finding::Absent } else { self.without_disproof(by_checks) },
+            by_checks,
+            disproved_at,
+            is_refuted_by_record: is_off_record && disproved_at.is_some(),
+            is_way_at_fault: self.is_way_at_fault(),
         }
     }
 
-    /// Returns what follows from the checks alone. `/health` goes by this, so that no client can change it.
-    pub fn by_checks(&self) -> Finding {
+    fn without_disproof(&self, by_checks: Finding) -> Finding {
+        // A gateway that has just started may have yet to find a stop again.
+        if self.is_left_to_gateways() && self.tracks.stopped.recorded().is_none() {
+            return Finding::Absent;
+        }
+        if self.agrees_with_record(by_checks) {
+            return Finding::Certain(Fault::Stopped);
+        }
+        if self.awaits_next_booking(by_checks) { Finding::Unknown } else { by_checks }
+    }
+
+    fn by_checks(&self) -> Finding {
         let diagnosis = self.diagnosis;
         let nodes = diagnosis.evidence();
         let quorum = |node: usize| diagnosis.peers.claims[node].quorum;
@@ -72,9 +95,8 @@ impl Stop<'_> {
         self.tracks.nodes[node].serves_observer() || (self.has_read && has_served_call)
     }
 
-    /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
-    /// erring nodes, but not their own word about the majority.
-    pub fn disproved_at(&self) -> Option<Timestamp> {
+    /// A booking outweighs what is inferred from silent or erring nodes, but not their own word about the majority.
+    fn disproved_at(&self) -> Option<Timestamp> {
         let booked_at = self.tracks.experience.telling_success()?;
         let may_have_majority = self.may_only_fail_checks()
             || self.is_left_to_gateways()
@@ -83,17 +105,11 @@ impl Stop<'_> {
         (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
     }
 
-    /// Returns whether a page reaches none of the site's nodes, while the gateways go on seeing bookings succeed.
-    pub fn is_way_at_fault(&self) -> bool {
+    fn is_way_at_fault(&self) -> bool {
         let experience = &self.tracks.experience;
         let counts = |at: Timestamp| self.lookout.now.since(at) <= BOOKING_COUNTS_FOR && self.follows_failures(at);
         let others_book = experience.telling_success().is_some_and(counts) && experience.failures.is_none();
         others_book && self.scope() == Some(Scope::Same) && !self.diagnosis.any_answers
-    }
-
-    /// Returns whether the gateways have no stop, and have seen a booking that disproves one.
-    pub fn is_refuted_by_record(&self) -> bool {
-        self.tracks.by_gateways.is_some() && !self.tracks.is_recorded(Key::Stopped) && self.disproved_at().is_some()
     }
 
     /// Returns whether bookings were succeeding until a moment ago, so that the next one may disprove a stop.
@@ -127,13 +143,13 @@ impl Stop<'_> {
         self.tracks.by_gateways.as_ref().map(|recorded| recorded.scope)
     }
 
-    /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes
-    /// may wait for each other, so that it would need long to find that by itself.
-    fn agrees_with_record(&self) -> bool {
+    /// Returns whether the gateways have a stop, and this observer hears nothing against it: only a limiter, or nothing but failures.
+    /// Its requests to silent nodes may wait for each other, so that it would need long to find the stop by itself.
+    fn agrees_with_record(&self, by_checks: Finding) -> bool {
         let has_failed = |node: &Evidence| matches!(node.contact(), Contact::Doubtful | Contact::Lost);
-        self.tracks.is_recorded(Key::Stopped)
-            && !self.diagnosis.any_answers
-            && self.diagnosis.evidence().iter().any(has_failed)
+        let hears_no_node = !self.diagnosis.any_answers && self.diagnosis.evidence().iter().any(has_failed);
+        let is_undecided = by_checks == Finding::Unknown && hears_no_node;
+        self.tracks.is_recorded(Key::Stopped) && (self.diagnosis.is_intercepted || is_undecided)
     }
 
     /// Returns whether a booking of this time was made after the last node had failed.

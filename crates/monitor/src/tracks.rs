@@ -241,6 +241,12 @@ impl Tracks {
         self.links.get(&link).is_some_and(|track| track.problem().is_some())
     }
 
+    /// Returns [`crate::Status::doubtful_links`].
+    pub fn doubtful_links(&self, diagnosis: &Diagnosis<'_>) -> BTreeSet<(usize, usize)> {
+        let lately_cut = diagnosis.unproven_links.iter().filter(|link| self.links.contains_key(link));
+        sort::collect(diagnosis.failing_links.iter().chain(lately_cut).copied())
+    }
+
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
     pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
         // The links that a node loses when it is cut off are part of that problem. A cut that was known before stays.
@@ -253,9 +259,12 @@ impl Tracks {
             let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
             is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
         };
-        let link_of = |key: &Key| if let Key::Link(one, other) = *key { Some((one, other)) } else { None };
-        let cut_on_record: Vec<_> =
-            self.by_gateways.iter().flat_map(|recorded| recorded.problems.keys()).filter_map(link_of).collect();
+        let cut_on_record: Vec<_> = self
+            .by_gateways
+            .iter()
+            .flat_map(|recorded| recorded.problems.keys())
+            .filter_map(|key| key.link())
+            .collect();
         cut.extend(cut_on_record.iter().copied().filter(is_hidden));
 
         // A page that has opened since has to be told which links keep failing.

@@ -370,6 +370,17 @@ impl Incident {
         (self.kind == Kind::FailingCalls).then(|| failing_named(self.cause.as_deref()))
     }
 
+    /// Returns how a gateway's check of its node has failed, if that is its cause.
+    pub(crate) fn failure(&self) -> Option<FailureReason> {
+        let cause = self.cause.as_deref()?;
+        if let Some(status) = cause.strip_prefix(STATUS) {
+            return status.parse().ok().map(FailureReason::Status);
+        }
+
+        let reasons = [FailureReason::Network, FailureReason::TimedOut, FailureReason::Malformed];
+        reasons.into_iter().find(|reason| cause_of(*reason) == cause)
+    }
+
     /// Returns what travellers could not load, if that is why nobody could book.
     pub fn failing_read(&self) -> Option<Read> {
         read_named(self.cause.as_deref()?)

@@ -31,6 +31,7 @@ impl History {
             let since = ago(incident.lasted_ms(now_ms));
             recorded.problems.extend(incident.kind.problem(&nodes).map(|key| (key, since)));
             match (incident.kind, &nodes[..]) {
+                (Kind::Down, &[node]) => recorded.failures.extend(incident.failure().map(|reason| (node, reason))),
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable | Kind::FailingCalls, _) if !is_recent => {}
                 (Kind::Unstable, &[node]) => experience.unstable_nodes.extend([(node, since)]),
@@ -82,8 +83,7 @@ impl History {
         experience.lost_at = stops.filter_map(|stop| since_opening(now_ms.saturating_sub(stop.span().end))).max();
 
         // That records which can no longer be loaded have no problem says nothing about the present.
-        let is_watched = self.watched.iter().any(|span| span.end == OPEN);
-        vec![Observation::Bookings(experience), Observation::Recorded(is_watched.then_some(recorded))]
+        vec![Observation::Bookings(experience), Observation::Recorded(self.watched.is_open().then_some(recorded))]
     }
 
     /// Returns the nodes of the `site` that have an open problem, and that a monitor of the nodes with these `keys` knows nothing about.
@@ -103,9 +103,8 @@ impl History {
 
     /// Compares the nodes that the gateways watch now with those that have these `keys`.
     fn scope(&self, keys: &[String]) -> Scope {
-        let is_watched = |times: &&Spans| times.overlaps(OPEN - 1..OPEN);
-        let listed = keys.iter().filter_map(|key| self.watched_nodes.get(key)).filter(is_watched).count();
-        match self.watched_nodes.values().filter(is_watched).count() {
+        let listed = keys.iter().filter(|key| self.watched_nodes.get(*key).is_some_and(Spans::is_open)).count();
+        match self.watched_nodes.values().filter(|times| times.is_open()).count() {
             _ if listed == 0 => Scope::Other,
             watched if watched > listed => Scope::Wider,
             _ => Scope::Same,

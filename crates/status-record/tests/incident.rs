@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use failover::Timestamp;
+use failover::{FailureReason, Timestamp};
 use monitor::{Experience, Failing, FailsAt, Failures, Key, Observation, Recorded};
 use serde::Deserialize as _;
 use serde::de::value::{Error, StrDeserializer};
@@ -198,4 +198,14 @@ fn a_stop_has_lost_attempts_until_a_booking_follows_and_outdates_every_success_w
     assert_eq!(after(1, 1_035_000, Some(990_000)), (None, false));
     assert_eq!(after(0, 1_035_000, None), (None, false));
     assert_eq!(after(1, OPEN, None), (Some(second(100)), true));
+}
+
+#[test]
+fn the_monitor_of_a_page_hears_how_the_checks_of_a_node_that_is_down_have_failed() {
+    let down = |node, cause: &str| Incident { cause: Some(cause.into()), ..incident(Down, node, 0..OPEN) };
+    let failure = |cause| heard(&[down("b", cause)], None).1.failures.get(&1).copied();
+    assert_eq!(
+        ["network", "timed-out", "status-504", "status-x", "new"].map(failure),
+        [Some(FailureReason::Network), Some(FailureReason::TimedOut), Some(FailureReason::Status(504)), None, None]
+    );
 }

@@ -1,6 +1,6 @@
 //! What is said while a limiter or a firewall answers in place of a node.
 
-use failover::{Duration, HealthReport, Timestamp};
+use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{Bookings, Key, Monitor, NodeFacts, Observation, Pace, Recorded, Remedy, Reply};
 
 use crate::cluster::Defect;
@@ -98,6 +98,24 @@ fn a_node_of_which_only_a_limiter_is_heard_is_down_while_its_peers_miss_it() {
     page.cluster.defects.clear();
     page.pass(10);
     assert_eq!(page.status().problems, []);
+}
+
+/// Regression test: the advice was to start nodes that were running.
+#[test]
+fn a_frozen_node_of_which_only_a_limiter_is_heard_has_the_remedy_for_what_the_gateways_have_found() {
+    for (failure, remedy) in [
+        (FailureReason::Network, Remedy::Start),
+        (FailureReason::TimedOut, Remedy::Restart),
+        (FailureReason::Status(504), Remedy::Restart),
+        (FailureReason::Status(500), Remedy::ReadLog),
+    ] {
+        let mut page = calm_page();
+        page.throttling = vec![2];
+        page.cluster.defects.push((2, Defect::Frozen));
+        page.hear_of_record(Recorded { failures: [(2, failure)].into(), ..crate::page::recorded(&[Key::Absent(2)]) });
+
+        assert_eq!(page.status().advice[0].remedy, remedy);
+    }
 }
 
 #[test]

@@ -92,3 +92,14 @@ fn nodes_that_only_their_peers_reach_count_for_their_side() {
     let page = after(15, 5, &[&SPLIT[..], &[(1, Hidden), (2, Hidden)]].concat());
     assert_eq!(page.status().network.partition, Some(Partition { majority: vec![0, 1, 2], others: vec![vec![3, 4]] }));
 }
+
+#[test]
+fn the_links_of_a_node_that_freezes_cost_five_nodes_only_one_spare() {
+    for node in 1..5 {
+        let mut page = after(0, 5, &[(node, Defect::Frozen)]);
+        for second in 0..20 {
+            page.pass(1);
+            assert_ne!(page.status().may_fail(), Some(0), "node {node} after {second} s");
+        }
+    }
+}

@@ -314,7 +314,10 @@ impl Page {
             return (Effect::Hang, self.disconnected_until.since(self.now));
         }
 
-        let effect = self.cluster.answer(node, request, 0, luck(self.now, 1_000 + self.requests));
+        // A limiter answers without waiting for its node.
+        let is_throttled = self.throttling.contains(&node) && matches!(request, Request::Check | Request::Report);
+        let luck = luck(self.now, 1_000 + self.requests);
+        let effect = if is_throttled { Effect::Fail } else { self.cluster.answer(node, request, 0, luck) };
         (effect, effect.took() + self.lag())
     }
 

@@ -266,6 +266,31 @@ fn a_page_that_opens_between_two_cuts_of_a_link_counts_it_as_cut_until_it_has_wo
     assert_eq!((problems(&page), page.status().may_fail()), (vec![], Some(1)));
 }
 
+/// Regression test: "Everything is working. One may fail" stood for 3 s in which the nodes had reported the cut.
+#[test]
+fn a_link_is_not_counted_on_from_the_first_report_of_its_cut() {
+    let mut page = after(0, &[(1, CutFrom(2))]);
+    while page.status().network.cuts.is_empty() && page.now < Timestamp::from_millis(600_000) {
+        page.pass(1);
+    }
+
+    assert_eq!((problems(&page), page.status().may_have_cut()), (vec![], true));
+    assert_eq!((page.status().may_fail(), page.status().not_spare()), (Some(0), vec![0]));
+}
+
+#[test]
+fn no_node_may_fail_when_the_dead_end_of_a_cut_link_returns() {
+    let mut page = after(20, &[(1, CutFrom(2))]);
+    page.cluster.defects.push((2, Killed));
+    page.pass(20);
+    page.cluster.defects.pop();
+
+    for second in 0..20 {
+        page.pass(1);
+        assert_ne!(page.status().may_fail(), Some(1), "after {second} s");
+    }
+}
+
 #[test]
 fn a_slow_node_stays_slow_while_the_page_loses_its_requests_to_it() {
     let mut page = after(30, &[(1, Requests(Class::All, Effect::Delay(700), 100))]);
