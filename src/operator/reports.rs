@@ -32,7 +32,7 @@ pub(crate) async fn ask(operator: Operator, index: usize, tell: &dyn Fn(Observat
 
     // Of a large cluster, only some nodes are asked. These say nothing about the majority.
     if cluster.nodes().with_untracked(Vec::len) <= MOST_ASKED
-        && let Some(reply) = reply(operator, answer)
+        && let Some(reply) = reply(operator, answer, api.now().saturating_sub(took))
     {
         tell(Observation::Asked { node: index, took, reply });
     }
@@ -100,13 +100,13 @@ fn keep(report: &mut NodeReport, answer: &Answer, asked: Timestamp, now: Timesta
     }
 }
 
-fn reply(operator: Operator, answer: Answer) -> Option<Reply> {
+fn reply(operator: Operator, answer: Answer, asked: Timestamp) -> Option<Reply> {
     Some(match answer {
         Ok(NodeAnswer::Yes(view)) => {
             let nodes = all_observed(operator);
             let reports = operator.reports.read_untracked();
             let listed: Vec<Listed<'_>> = nodes.iter().map(|node| node.listed(reports.get(&node.url))).collect();
-            Reply::Report(view.report(&listed, operator.api.now()))
+            Reply::Report(view.report(&listed, asked))
         }
         Ok(NodeAnswer::Silent) => Reply::Silent,
         Err(ApiError::Server { .. } | ApiError::Decode { .. }) => Reply::Failed,

@@ -6,7 +6,7 @@ use std::mem::discriminant;
 use failover::{Duration, FailureReason, Timestamp};
 
 use crate::FailsAt;
-use crate::policy::{DISPUTED_FOR, MOST_NAMED_LINKS, STABLE_AFTER, holds};
+use crate::policy::{ASK_CLOSELY, DISPUTED_FOR, MOST_NAMED_LINKS, STABLE_AFTER, holds};
 use crate::relapses::Relapses;
 
 /// Identifies a problem. The gravest sorts first.
@@ -282,6 +282,17 @@ impl Track {
     }
 
     pub fn update_from(&mut self, source: Source, key: Key, finding: Finding, now: Timestamp) {
+        self.follow(source, key, finding, holds(key).begin, now);
+    }
+
+    /// Takes a finding that rests on answers with this `latency`. It has to hold until one that was asked for since has arrived,
+    /// behind the one that was on its way.
+    pub fn update_late(&mut self, key: Key, finding: Finding, latency: Duration, now: Timestamp) {
+        let hold = holds(key).begin.max((latency + ASK_CLOSELY) * 2);
+        self.follow(Source::Own, key, finding, hold, now);
+    }
+
+    fn follow(&mut self, source: Source, key: Key, finding: Finding, hold: Duration, now: Timestamp) {
         self.relapses.review(now);
         if finding == Finding::Unknown {
             self.relapses.doubt(now);
@@ -295,7 +306,7 @@ impl Track {
             Finding::Unknown => self.found = None,
             Finding::Present(fault) | Finding::Certain(fault) => {
                 self.find(key, fault, now);
-                let has_held = finding == Finding::Certain(fault) || now.since(self.found_at) >= holds(key).begin;
+                let has_held = finding == Finding::Certain(fault) || now.since(self.found_at) >= hold;
                 if has_held && !self.is_active {
                     self.activate(source, now);
                 }

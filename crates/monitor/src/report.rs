@@ -67,8 +67,9 @@ impl View {
         })
     }
 
-    /// Returns the report with positions among the `listed` nodes. It has arrived at the time `answered`.
-    pub fn report(&self, listed: &[Listed<'_>], answered: Timestamp) -> PeerReport {
+    /// Returns the report with positions among the `listed` nodes. Its tests are dated from the time at which it was `asked` for,
+    /// because one that arrives late must not show that a node was reached after its death.
+    pub fn report(&self, listed: &[Listed<'_>], asked: Timestamp) -> PeerReport {
         let followed = self.leader.as_deref().filter(|_| self.quorum == Some(true));
         let mentions: Vec<Mention<'_>> = self.peers.iter().map(|peer| peer.mention(followed)).collect();
         let names = Names::new(listed, &mentions);
@@ -79,7 +80,7 @@ impl View {
         let mut strangers = Vec::new();
         for peer in &self.peers {
             match names.position(peer.id.as_deref(), peer.address.as_deref()) {
-                Some(position) => tests.extend(peer.test(position, self.id(), answered, outdated_after)),
+                Some(position) => tests.extend(peer.test(position, self.id(), asked, outdated_after)),
                 None => strangers.extend(peer.id.clone().map(|id| Member { id, is_up: peer.is_up() })),
             }
         }
@@ -148,19 +149,13 @@ impl Peer {
         }
     }
 
-    fn test(
-        &self,
-        peer: usize,
-        author: Option<&str>,
-        answered: Timestamp,
-        outdated_after: Duration,
-    ) -> Option<PeerTest> {
+    fn test(&self, peer: usize, author: Option<&str>, asked: Timestamp, outdated_after: Duration) -> Option<PeerTest> {
         let is_tested = self.is_up().is_some() || self.state.as_deref() == Some("suspect");
         let age = Duration::from_millis(self.age_ms.filter(|_| is_tested)?);
         let passed = self.is_up().filter(|is_up| !is_up || age <= outdated_after);
 
         let is_own = is_own_test(author, self.tested_by.as_deref(), self.heard_from.as_deref());
-        Some(PeerTest { peer, passed, is_own, at: answered.saturating_sub(age) })
+        Some(PeerTest { peer, passed, is_own, at: asked.saturating_sub(age) })
     }
 }
 

@@ -100,7 +100,9 @@ impl Tracks {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
             tracks.cut_off.backdate(Some(since));
         } else {
-            tracks.cut_off.update(Key::CutOff(node), seen(&tracks.cut_off, isolation), now);
+            // A late answer may date from an election.
+            let latency = evidence.latency().unwrap_or_default();
+            tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), latency, now);
         }
         let failing_calls = seen(&tracks.failing_calls, failing_calls);
         tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);

@@ -35,7 +35,7 @@ impl View {
             // It is that of a proxy, which pages cannot use either.
             Some(answer) if answer.status().is_success() && is_web_page(answer) => Reply::Failed,
             Some(answer) => match monitor::View::parse(answer.body()) {
-                Some(view) => Reply::Report(view.report(listed, self.answered)),
+                Some(view) => Reply::Report(view.report(listed, self.asked)),
                 None => Reply::Unsupported,
             },
         };
@@ -101,11 +101,12 @@ mod tests {
         }
     }
 
+    /// Regression test: a late report showed that a node had been reached after its death.
     #[test]
-    fn the_age_of_a_test_counts_from_the_answer() {
+    fn the_age_of_a_test_counts_from_the_request() {
         let body = json!({ "peers": [{ "nodeId": "a", "state": "correct", "ageMs": 1_000 }] });
         let Reply::Report(report) = answered(200, body) else { panic!("no report") };
 
-        assert_eq!((report.tests[0].peer, report.tests[0].at), (0, second(6)));
+        assert_eq!((report.tests[0].peer, report.tests[0].at), (0, second(4)));
     }
 }
