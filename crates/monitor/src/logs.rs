@@ -2,6 +2,7 @@
 
 use failover::Timestamp;
 
+use crate::NodeFacts;
 use crate::evidence::Evidence;
 use crate::policy::PROGRESS_COUNTS_FOR;
 use crate::problem::Finding;
@@ -42,7 +43,13 @@ impl Logs {
 
     /// Returns for each node whether it lags.
     pub fn review(&mut self, nodes: &[Evidence], tracks: &Tracks, now: Timestamp) -> Vec<Finding> {
-        self.compare_with_leader(nodes);
+        let leader = leader_with_majority(nodes);
+        for (replication, evidence) in self.replication.iter_mut().zip(nodes) {
+            if let Some(facts) = evidence.facts() {
+                replication.compare(facts, leader);
+            }
+        }
+
         let committed = highest_commit(nodes, &self.replication);
         if self.committed.is_some() && committed > self.committed {
             self.progressed = Some(now);
@@ -60,8 +67,10 @@ impl Logs {
 
             let is_cut_off = tracks.nodes[node].cut_off.problem().is_some();
             if evidence.is_witness() && evidence.claim(node).quorum != Some(false) && !is_cut_off {
-                // A node has not caught up because those that are ahead of it have fallen silent.
-                let goal = if tracks.nodes[node].lagging.is_found() { self.committed } else { committed };
+                // A node has not caught up because those that are ahead of it have fallen silent. But a leader has all that was
+                // committed, so anything higher dates from before a restore.
+                let may_lack_goal = tracks.nodes[node].lagging.is_found() && leader.is_none();
+                let goal = if may_lack_goal { self.committed } else { committed };
                 return replication.review(facts, goal.unwrap_or(0), now);
             }
 
@@ -73,16 +82,11 @@ impl Logs {
         };
         self.replication.iter_mut().enumerate().map(review).collect()
     }
+}
 
-    fn compare_with_leader(&mut self, nodes: &[Evidence]) {
-        let witnesses = nodes.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
-        let leader = witnesses.filter(|facts| facts.leads && facts.quorum == Some(true)).max_by_key(|facts| facts.term);
-        for (replication, evidence) in self.replication.iter_mut().zip(nodes) {
-            if let Some(facts) = evidence.facts() {
-                replication.compare(facts, leader);
-            }
-        }
-    }
+fn leader_with_majority(nodes: &[Evidence]) -> Option<&NodeFacts> {
+    let witnesses = nodes.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
+    witnesses.filter(|facts| facts.leads && facts.quorum == Some(true)).max_by_key(|facts| facts.term)
 }
 
 /// A node without a majority is ahead of one with a majority only if that was restored from a backup.

@@ -390,6 +390,28 @@ fn a_lag_ends_although_the_log_has_gone_back_with_a_restore() {
     }
 }
 
+/// Regression test: it was said to be hundreds of entries behind the index from before the restore.
+#[test]
+fn a_lag_after_a_restore_ends_although_a_node_has_not_returned() {
+    let mut observer = Observer::settled();
+    observer.nodes[1].failure = REFUSED;
+    for indexes in [[500, 500, 500], [510, 510, 500], [510, 510, 510]] {
+        observer.nodes.iter_mut().zip(indexes).for_each(|(node, index)| node.health.commit_index = Some(index));
+        observer.pass(15);
+        assert_eq!(observer.status().problem(Key::Lagging(2)).is_some(), indexes == [510, 510, 500]);
+    }
+}
+
+/// Regression test: an answer from the time of an election stood for seconds after it.
+#[test]
+fn a_node_that_answers_late_is_cut_off_only_when_a_later_answer_says_so_too() {
+    for (took_ms, checks) in [(10, 4), (3_800, 11)] {
+        let mut observer = Observer::settled();
+        (observer.nodes[2].took_ms, observer.nodes[2].health.quorum) = (took_ms, Some(false));
+        assert_eq!(observer.checks_until(|status, _| status.problem(Key::CutOff(2)).is_some()), Some(checks));
+    }
+}
+
 #[test]
 fn a_node_in_maintenance_does_not_show_that_bookings_continue_while_the_others_fail_reads() {
     let mut observer = Observer::settled();
