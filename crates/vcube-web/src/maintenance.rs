@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use monitor::Status;
 
-use crate::node::{Health, Node, Report};
+use crate::node::{Health, Node};
 
 const HEADER: HeaderName = HeaderName::from_static("x-node-maintenance");
 
@@ -35,14 +35,17 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
     let is_member = |node: &Health| !node.facts.answers_as_foreign();
     let members = || nodes.iter().filter(|node| is_member(node));
 
-    // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
-    // one that was heard last.
-    let standing = |node: &Health| match node.report() {
-        Some(Report { raft, .. }) if raft.quorum == Some(false) => {
-            (true, false, raft.last_applied.or(raft.commit_index), None)
+    // A node without a quorum may have missed a change. If none has one, the longest log knows best, even that of a node which
+    // has died since the last quorum. An older one may be from before a restore. Of equal logs, the one that was heard last counts.
+    let quorum_at = members().filter_map(|node| node.quorum_at).max();
+    let standing = |node: &Health| {
+        let raft = &node.last_report.raft;
+        let index = raft.last_applied.or(raft.commit_index);
+        match node.report() {
+            Some(_) if raft.quorum != Some(false) => (true, None, true, None),
+            Some(_) => (false, index, true, None),
+            None => (false, index.filter(|_| node.heard_at >= quorum_at), false, node.heard_at),
         }
-        Some(_) => (true, true, None, None),
-        None => (false, false, None, node.heard_at),
     };
     let best = members().map(standing).max();
     let is_believed = |node: &Health| Some(standing(node)) == best;
@@ -107,6 +110,27 @@ mod tests {
             let nodes = [alone(0, 9, json!([])), stopped(1, json!([])), alone(2, applied, json!([1]))];
             assert_eq!(in_cluster(&nodes), [false, is_out, false]);
         }
+    }
+
+    /// Regression test: a crash was recorded as a maintenance that had ended while the only running node was down.
+    #[test]
+    fn a_node_that_returns_alone_is_not_believed_against_the_longer_log_of_a_dead_one() {
+        let dead = |id: u8| Health::after(&[Some(json!({ "nodeId": id, "lastApplied": 9 })), None, None]);
+        for (applied, is_out) in [(8, false), (9, true)] {
+            let report = json!({ "nodeId": 2, "quorum": false, "lastApplied": applied, "maintenance": [1] });
+            assert_eq!(in_cluster(&[dead(0), dead(1), Health::after(&[Some(report)])]), [false, is_out, false]);
+        }
+    }
+
+    #[test]
+    fn the_longer_log_of_a_node_that_the_others_have_gone_on_without_does_not_count() {
+        let mut left_out =
+            Health::after(&[Some(json!({ "nodeId": 0, "lastApplied": 900, "maintenance": [1] })), None, None]);
+        let restored = |quorum: bool| Some(json!({ "nodeId": 2, "quorum": quorum, "lastApplied": 9 }));
+        let restored = Health::after(&[restored(true), restored(false)]);
+        left_out.heard_at = restored.quorum_at.map(|time| time - std::time::Duration::from_millis(1));
+
+        assert_eq!(in_cluster(&[left_out, stopped(1, json!([])), restored]), [false; 3]);
     }
 
     #[test]

@@ -65,6 +65,8 @@ pub struct Health {
     /// What the node has said when it last passed a check, and when that was.
     pub last_report: Report,
     pub heard_at: Option<Instant>,
+    /// When it last said that it has a quorum.
+    pub quorum_at: Option<Instant>,
     /// How often a check has failed after one that had passed, outside of maintenance. A quick restart fails only one.
     pub interruptions: u64,
     /// As of the last [`Node::note_maintenance`].
@@ -270,6 +272,9 @@ impl Health {
                 let id = report.id.clone().or(self.last_report.id.take());
                 self.last_report = Report { id, cluster_id, ..report.clone() };
                 self.heard_at = self.checked_at;
+                if report.raft.quorum == Some(true) {
+                    self.quorum_at = self.checked_at;
+                }
             }
             Err(_) => self.interruptions += u64::from(self.facts.has_passed() && !self.is_in_maintenance),
         }
