@@ -194,12 +194,7 @@ impl Gateways {
                 }
             }
 
-            // The response of a full gateway shows that this device has a network, which the failure of a dead one does not.
-            let is_given_up = |list: &GatewayList| {
-                let has_better_gateway = may_resend && !list.is_up(gateway) && list.first_up(&untried).is_some();
-                has_better_gateway || (!is_write && list.state(gateway) == GatewayState::Down && list.is_any_busy())
-            };
-            let forwarding = self.forward(gateway, is_given_up, &request, &destination, &*transport).await;
+            let forwarding = self.forward(gateway, &untried, &request, &destination, &*transport).await;
             if matches!(forwarding, Forwarding::Withheld) {
                 continue;
             }
@@ -229,6 +224,7 @@ impl Gateways {
             // or mark it as out of service.
             let tells_less =
                 last_forwarding.is_unreachable() && (forwarding.has_missed_node() || forwarding.was_rejected());
+            // The response of a full gateway shows that this device has a network, which the failure of a dead one does not.
             let is_dead = obstacle == Some(Obstacle::Gateway) || matches!(forwarding, Forwarding::Abandoned);
             let hides_full_gateway = !is_write && last_forwarding.is_busy() && is_dead;
             if !tells_less && !hides_full_gateway {
@@ -288,11 +284,11 @@ impl Gateways {
         self.read(|list| list.first_up(untried).is_some_and(|next| list.is_listed(next)))
     }
 
-    /// Sends the request through one gateway, and abandons it as soon as that `is_given_up`.
+    /// Sends the request through one gateway, unless it is [given up](Self::wait_until_given_up) first.
     async fn forward(
         &self,
         gateway: usize,
-        is_given_up: impl Fn(&GatewayList) -> bool,
+        untried: &[usize],
         request: &Request,
         destination: &Destination,
         transport: &dyn Transport,
@@ -305,10 +301,28 @@ impl Gateways {
             forwarding
         });
 
-        match select(sending, pin!(self.wait_until(is_given_up))).await {
+        match select(sending, pin!(self.wait_until_given_up(gateway, untried, request.resend))).await {
             Either::Left((forwarding, _)) => forwarding,
             Either::Right(_) => Forwarding::Abandoned,
         }
+    }
+
+    /// Resolves when a request that may be sent again should leave its gateway: as soon as one of the `untried` gateways is up
+    /// whereas this one is not. A read also leaves one that is down while another is merely full, after it has had the time to
+    /// show that it is back.
+    async fn wait_until_given_up(&self, gateway: usize, untried: &[usize], resend: Resend) {
+        let better_gateway = pin!(self.wait_until(|list| {
+            resend != Resend::Never && !list.is_up(gateway) && list.first_up(untried).is_some()
+        }));
+        let full_gateway = pin!(async {
+            let is_hopeless = |list: &GatewayList| {
+                resend == Resend::Read && list.state(gateway) == GatewayState::Down && list.is_any_busy()
+            };
+            self.wait_until(is_hopeless).await;
+            self.0.runtime.sleep(self.read(GatewayList::silence_limit)).await;
+            self.wait_until(is_hopeless).await;
+        });
+        select(better_gateway, full_gateway).await;
     }
 
     /// Sends the request to the address of its node, at once and not when the future is first polled. Behind a load

@@ -321,6 +321,20 @@ fn the_fault_is_not_local_while_one_gateway_is_full_and_the_others_are_dead() {
 }
 
 #[test]
+fn a_read_finds_that_a_gateway_is_back_while_the_others_are_full() {
+    let mut stage = stage();
+    for gateway in GATEWAYS.iter().chain(&["/node/", "/healthz"]) {
+        stage.script_url(gateway, always(json(503, r#"{"error":"gateway_busy"}"#)));
+    }
+    stage.script_url(GATEWAYS[1], always(REFUSED));
+    let api = stage.api;
+    assert!(stage.run(submit(api.get("/x"))).is_err());
+
+    stage.script_url(GATEWAYS[1], Rc::new(working));
+    assert!(stage.run(submit(api.get("/x"))).is_ok());
+}
+
+#[test]
 fn without_any_gateway_the_fault_is_local_and_the_token_has_gone_nowhere_else() {
     let mut stage = stage();
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
