@@ -164,8 +164,8 @@ texts! {
     /// What to do about a problem. The values are nodes, with the article that French requires.
     pub(crate) fn remedies() -> RemedyText {
         wait =
-            "Attendez quelques secondes\u{a0}: les nœuds sont de nouveau assez nombreux pour reprendre.",
-            "Wait a few seconds: enough nodes are back for bookings to resume.";
+            "Attendez quelques secondes\u{a0}: les réservations vont peut-être reprendre.",
+            "Wait a few seconds: bookings may be about to resume.";
         stop: Template<1> = t("Arrêtez {0}, ou ouvrez ses ports."), t("Stop {0}, or open its ports.");
         restart: Template<1> = t("Redémarrez {0}."), t("Restart {0}.");
         repair_way: Template<1> =

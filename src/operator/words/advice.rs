@@ -94,7 +94,7 @@ mod tests {
         );
 
         let stopped = with_problems(&[(Key::Stopped, Fault::Stopped, Remedy::Wait)]);
-        assert_eq!(lines(&stopped), ["|Wait a few seconds: enough nodes are back for bookings to resume."]);
+        assert_eq!(lines(&stopped), ["|Wait a few seconds: bookings may be about to resume."]);
     }
 
     #[test]
