@@ -36,6 +36,9 @@ texts! {
         returning = "de retour", "returning";
         cut_off = "coupé de la majorité", "cut off from the majority";
         why_needed = "sans lui, la majorité n’est pas assurée", "a majority is not certain without it";
+        why_last_resort =
+            "des voyageurs s’y rabattent, car d’autres nœuds échouent",
+            "travellers fall back on it, because other nodes fail them";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",

@@ -5,6 +5,7 @@
 
 mod account;
 mod excuses;
+mod last_resort;
 mod outage;
 mod repetitions;
 mod shutout;
@@ -23,6 +24,7 @@ pub(crate) use excuses::has_other_problem;
 use excuses::{
     Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_stop, nodes_to_try, reports_quorum,
 };
+use last_resort::StandIns;
 use outage::Outage;
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
@@ -132,6 +134,7 @@ pub struct Ledger {
     reads: FailedReads,
     shutout: Shutout,
     outage: Outage,
+    stand_ins: StandIns,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
     /// When the latest booking was sent that has succeeded: through any gateway, and through this one.
@@ -201,6 +204,9 @@ impl Ledger {
             ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
             _ if is_telling => self.reads.fail(node, read, now),
             ReadOutcome::Failed | ReadOutcome::Unanswered => {}
+        }
+        if !read.outcome.is_failure() {
+            self.stand_ins.note_read(node, read.kind, status, now);
         }
 
         let Step::Load(kind) = read.kind else { return };
@@ -280,6 +286,7 @@ impl Ledger {
     /// Holds the `failures` of a booking against their nodes. It was sound, because another `node` has served it.
     fn contrast(&mut self, failures: &[Unserved], node: usize) {
         for failed in failures {
+            self.stand_ins.note_booking(node, failed);
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.attempt.began);
             // An attempt that was lost to an outage may end long after that.

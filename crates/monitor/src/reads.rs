@@ -146,6 +146,12 @@ impl FailedReads {
         self.0.retain(|(node, _), failures| failures.is_long() || !is_explained(*node));
     }
 
+    /// Returns the nodes that have failed their last read of this `step`, unless that may be one traveller's mistake.
+    pub fn failing(&self, step: Step) -> impl Iterator<Item = usize> {
+        let telling = self.0.iter().filter(move |((_, kind), failures)| *kind == step && failures.sole_order.is_none());
+        telling.map(|((node, _), _)| *node)
+    }
+
     /// Returns the nodes that have failed enough of them for a problem, at a step that `counts`.
     pub fn nodes(&self, counts: impl Fn(Step) -> bool) -> impl Iterator<Item = usize> {
         let long = self.0.iter().filter(move |((_, step), failures)| counts(*step) && failures.is_long());

@@ -133,6 +133,10 @@ impl NodeStatus {
         matches!(self.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
     }
 
+    pub fn is_out_of_service(&self) -> bool {
+        self.maintenance == Some(Maintenance::OutOfService)
+    }
+
     pub fn is_healthy(&self) -> bool {
         self.works() && self.contact == Contact::Steady
     }

@@ -89,6 +89,7 @@ impl Replica {
         let page = Page {
             keys: self.page.keys.clone(),
             ids: Vec::new(),
+            last_resorts: Vec::new(),
             bookings: self.page.bookings.clone(),
             last_booking: None,
             last_booking_anywhere: None,

@@ -23,6 +23,8 @@ pub(super) struct Evidence {
     /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
     pub may_be_forgotten: bool,
     pub can_be_spared: bool,
+    /// It still serves travellers whom other nodes fail.
+    pub is_last_resort: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
     pub answers: bool,
@@ -38,7 +40,7 @@ pub(super) struct Status {
     pub progress: Progress,
     pub words: &'static str,
     pub why: &'static str,
-    /// Without it, the others are no majority.
+    /// Without it, the others are no majority, or fail travellers.
     pub is_needed: bool,
 }
 
@@ -46,7 +48,8 @@ impl Evidence {
     /// Returns `None` for a node that is in service. "Safe to stop" needs the word of both the cluster and this browser.
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
-        let can_be_spared = self.can_be_spared;
+        let can_be_spared = self.can_be_spared && !self.is_last_resort;
+        let why_needed = if self.can_be_spared { text.why_last_resort } else { text.why_needed };
         // A node that is cut off does not know of its return.
         let is_out = self.own == Some(Maintenance::OutOfService) && self.said != Some(Progress::Returning);
         let status = |progress, words, why| Some(Status { progress, words, why, is_needed: is_out && !can_be_spared });
@@ -62,8 +65,8 @@ impl Evidence {
         let absent = gone_for_maintenance(self.is_silent);
         let has_left = if self.is_by_file { self.is_known_to_all } else { self.said == Some(Progress::Ready) };
         match (can_be_spared, has_left, self.answers) {
-            (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),
-            (false, _, false) => status(Progress::Leaving, absent, text.why_needed),
+            (false, _, true) => status(Progress::Leaving, text.needed, why_needed),
+            (false, _, false) => status(Progress::Leaving, absent, why_needed),
             (true, true, true) if self.are_bookings_in_doubt => {
                 status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
             }
@@ -106,6 +109,17 @@ mod tests {
         assert_eq!([ready, Evidence { may_be_forgotten: true, ..ready }].map(why), [Some(true), Some(false)]);
         let dead = Evidence { own: None, said: Some(Progress::Returning), answers: false, ..ready };
         assert_eq!(progress(dead), None, "a node that was not restarted is down");
+    }
+
+    /// Regression test: it was "safe to stop", and stopping it ended all bookings.
+    #[test]
+    fn a_node_that_travellers_fall_back_on_is_needed() {
+        let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Ready));
+        let ready = Evidence { own, said, can_be_spared: true, answers: true, ..Evidence::default() };
+        let status = Evidence { is_last_resort: true, ..ready }.status().unwrap();
+
+        let text = maintenance();
+        assert_eq!((status.words, status.why, status.is_needed), (text.needed, text.why_last_resort, true));
     }
 
     #[test]

@@ -2,8 +2,8 @@
 
 use monitor::{Contact, Failing, Fault, NodeStatus, Problem};
 
+use crate::api_service::failover::NodeState;
 use crate::api_service::failover::snapshot::NodeSnapshot;
-use crate::api_service::failover::{Maintenance, NodeState};
 use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
@@ -18,7 +18,7 @@ pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> Stri
         return all.join(", ");
     }
 
-    let is_out = node.maintenance == Some(Maintenance::OutOfService);
+    let is_out = node.is_out_of_service();
     let words = match node.contact {
         Contact::Lost if is_out && node.is_gone() => gone_for_maintenance(node.is_silent()),
         Contact::Lost if is_out => maintenance().unreached,
@@ -99,6 +99,7 @@ mod tests {
 
     use super::*;
     use crate::api_service::failover::Duration;
+    use crate::api_service::failover::Maintenance;
     use crate::operator::examples::{english, problem, well, with_dead};
 
     fn node(contact: Contact, faults: &[Fault]) -> NodeStatus {

@@ -452,3 +452,20 @@ fn changes_of_the_leader_excuse_only_the_failures_around_them() {
     };
     assert_eq!([blamed(|_| true), blamed(|at| matches!(at % 8, 0 | 6 | 7))], [vec![2], vec![]]);
 }
+
+#[test]
+fn a_node_that_is_out_of_service_is_a_last_resort_for_a_while_after_it_has_taken_a_booking_that_another_has_failed() {
+    let mut page = after(0, &[]);
+    page.set_maintenance(2, true);
+    page.pass(2);
+
+    for (first, taker, expected) in
+        [(Outcome::Failed, 2, vec![2]), (Outcome::Unavailable, 2, vec![]), (Outcome::Failed, 1, vec![])]
+    {
+        let mut ledger = Ledger::default();
+        blamed_after(&mut ledger, &page, (1, 1), &[(0, first), (taker, Outcome::Succeeded)]);
+        blamed_after(&mut ledger, &page, (9, 9), &[(2, Outcome::Succeeded)]);
+        let last_resorts = [10, 32].map(|at| Vec::from_iter(ledger.last_resorts(page.status(), second(at))));
+        assert_eq!(last_resorts, [expected, vec![]], "{first:?}, then node {taker}");
+    }
+}

@@ -1,0 +1,60 @@
+//! Whether travellers depend on a node that is out of service.
+//!
+//! That shows at the first request which it serves in place of another node, and also right after an election, whereas it takes
+//! several requests to blame that other node.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use failover::Timestamp;
+
+use super::{Ledger, Outcome, Unserved};
+use crate::policy::BOOKING_COUNTS_FOR;
+use crate::reads::Step;
+use crate::{NodeStatus, Status};
+
+/// What nodes have served that others may have failed.
+#[derive(Debug, Default)]
+pub struct StandIns {
+    /// For each node: when another last failed a booking that it then served.
+    bookings: BTreeMap<usize, Timestamp>,
+    /// The steps whose last read was served by a node that was out of service, each with that node and the time. Nothing
+    /// identifies a read, but pages send one there only if the others keep them waiting or fail.
+    reads: BTreeMap<Step, (usize, Timestamp)>,
+}
+
+impl StandIns {
+    /// Takes an attempt of a booking that this `node` has served. One that was merely sent on to the leader has not failed.
+    pub fn note_booking(&mut self, node: usize, failed: &Unserved) {
+        if failed.node != node && matches!(failed.attempt.outcome, Outcome::Failed | Outcome::Unanswered) {
+            self.bookings.insert(node, failed.at);
+        }
+    }
+
+    /// Takes a read that any node has served.
+    pub fn note_read(&mut self, node: usize, step: Step, status: &Status, now: Timestamp) {
+        if is_out(node, status) {
+            self.reads.insert(step, (node, now));
+        } else {
+            self.reads.remove(&step);
+        }
+    }
+}
+
+impl Ledger {
+    /// Returns the nodes that are out of service, and have lately served what another node has failed.
+    pub fn last_resorts(&self, status: &Status, now: Timestamp) -> BTreeSet<usize> {
+        let mut lately = Vec::from_iter(self.stand_ins.bookings.iter().map(|(node, at)| (*node, *at)));
+        for (step, (node, at)) in &self.stand_ins.reads {
+            if self.reads.failing(*step).any(|other| other != *node) {
+                lately.push((*node, *at));
+            }
+        }
+
+        lately.retain(|(node, at)| now.since(*at) <= BOOKING_COUNTS_FOR && is_out(*node, status));
+        lately.into_iter().map(|(node, _)| node).collect()
+    }
+}
+
+fn is_out(node: usize, status: &Status) -> bool {
+    status.nodes.get(node).is_some_and(NodeStatus::is_out_of_service)
+}
