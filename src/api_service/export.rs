@@ -177,22 +177,7 @@ pub fn reason_word(reason: FailureReason) -> String {
 
 /// Returns the reason for an identifier produced by [`reason_word`]; `None` for any other text.
 pub fn reason_of(word: &str) -> Option<FailureReason> {
-    if let Some(status) = word.strip_prefix("status-") {
-        return status.parse().ok().map(FailureReason::Status);
-    }
-
-    let all = [
-        FailureReason::Network,
-        FailureReason::TimedOut,
-        FailureReason::Silent,
-        FailureReason::StreamLost,
-        FailureReason::Malformed,
-        FailureReason::Draining,
-        FailureReason::Marked,
-        FailureReason::Unsendable,
-        FailureReason::LowSuccessRate,
-    ];
-    all.into_iter().find(|reason| reason_word(*reason) == word)
+    status_record::reason_of(word)
 }
 
 fn details(event: &JournalEvent) -> Value {

@@ -4,7 +4,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::incident::{STATUS, STOPS, TOLERANCE_MS, Topic};
+use failover::FailureReason;
+
+use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::recorder::STOP_CLEARS_WITHIN_MS;
 use crate::successes::Successes;
 use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into, narrowed};
@@ -68,7 +70,7 @@ fn of_nodes(own: &Witness, disproved: &Spans) -> BTreeMap<Topic, Spans> {
     let of_loss = |loss: &Incident| -> Vec<Range<u64>> {
         let Some(blindness) = blind.within(loss.span()).next() else { return Vec::new() };
         // If checks are answered with an error, a single booking keeps a stop away until attempts fail.
-        let is_answered = loss.cause.as_ref().is_some_and(|cause| cause.starts_with(STATUS));
+        let is_answered = matches!(loss.failure(), Some(FailureReason::Status(_)));
         let has_booked = (loss.impact == Impact::Continued && !is_answered) || disproved.overlaps(blindness.clone());
         if !has_booked || !loss.begins_about_with(&blindness) {
             return Vec::new();

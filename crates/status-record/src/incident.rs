@@ -6,21 +6,13 @@ use failover::{FailureReason, Timestamp};
 use monitor::{Bookings, ByRead, FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
 use serde::{Deserialize, Serialize};
 
+use crate::cause::{failing_named, read_named, reason_of};
 use crate::recorder::calendar_ms;
 use crate::witness::{FINDS_ALL_WITHIN_MS, narrowed};
 use crate::{Agreement, OPEN, Spans, Timeline};
 
 /// A browser and a gateway may date the same thing this far apart.
 pub(crate) const TOLERANCE_MS: u64 = 3_000;
-/// The causes of a node that fails only some kind of requests.
-const ONLY: [(Failing, &str); 4] = [
-    (Failing::CallsFromHere, "only-from-here"),
-    (Failing::Bookings, "only-bookings"),
-    (Failing::SignIns, "only-sign-ins"),
-    (Failing::Checks, "only-health-checks"),
-];
-/// The cause of a node whose checks are answered with an error begins with this.
-pub(crate) const STATUS: &str = "status-";
 
 /// What an incident is about. The names are those of `/status.json`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -372,13 +364,7 @@ impl Incident {
 
     /// Returns how a gateway's check of its node has failed, if that is its cause.
     pub(crate) fn failure(&self) -> Option<FailureReason> {
-        let cause = self.cause.as_deref()?;
-        if let Some(status) = cause.strip_prefix(STATUS) {
-            return status.parse().ok().map(FailureReason::Status);
-        }
-
-        let reasons = [FailureReason::Network, FailureReason::TimedOut, FailureReason::Malformed];
-        reasons.into_iter().find(|reason| cause_of(*reason) == cause)
+        reason_of(self.cause.as_deref()?)
     }
 
     /// Returns what travellers could not load, if that is why nobody could book.
@@ -435,33 +421,5 @@ impl Incident {
             std::mem::swap(one, other);
         }
         (self.kind, subject)
-    }
-}
-
-pub(crate) fn failing_named(cause: Option<&str>) -> Failing {
-    ONLY.into_iter().find(|(_, name)| Some(*name) == cause).map_or(Failing::CallsOfGateway, |(failing, _)| failing)
-}
-
-pub(crate) fn name_of(failing: Failing) -> Option<&'static str> {
-    ONLY.into_iter().find(|(known, _)| *known == failing).map(|(_, name)| name)
-}
-
-pub(crate) fn read_named(cause: &str) -> Option<Read> {
-    Read::ALL.into_iter().find(|read| read.as_str() == cause)
-}
-
-/// Returns the word by which records and exports name a reason.
-pub fn cause_of(reason: FailureReason) -> String {
-    match reason {
-        FailureReason::Network => "network".into(),
-        FailureReason::TimedOut => "timed-out".into(),
-        FailureReason::Silent => "silent".into(),
-        FailureReason::StreamLost => "stream-lost".into(),
-        FailureReason::Status(status) => format!("{STATUS}{status}"),
-        FailureReason::Malformed => "malformed".into(),
-        FailureReason::Draining => "draining".into(),
-        FailureReason::Marked => "marked".into(),
-        FailureReason::Unsendable => "unsendable".into(),
-        FailureReason::LowSuccessRate => "low-success-rate".into(),
     }
 }

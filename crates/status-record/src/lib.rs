@@ -8,6 +8,7 @@
 //! | module | contents |
 //! |---|---|
 //! | `incident` | [`Incident`] and its [`Kind`] |
+//! | `cause` | the words for why it happened |
 //! | `timeline` | when bookings have succeeded and failed during one |
 //! | `positions` | where its machines are in a list |
 //! | `recorder` | turns the monitor's status into incidents, in a gateway and in a page |
@@ -28,6 +29,7 @@
 //!
 //! This crate is pure, and internal to the programs of this repository. Times are in milliseconds since 1970.
 
+mod cause;
 mod clock;
 mod disproof;
 mod format;
@@ -49,10 +51,11 @@ mod successes;
 mod timeline;
 mod witness;
 
+pub use cause::{cause_of, reason_of};
 pub use clock::{Adjustment, Agreement, Reading, RecordClock};
 pub use format::{CLOCK_HEADER, Entry, FORMAT, MOST_NOTABLE, PATH, Page, Storage};
 pub use history::History;
-pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
+pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source};
 pub use positions::Positions;
 pub use recorder::{Moment, Recorder};
 pub use recurrence::listed;

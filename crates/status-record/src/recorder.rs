@@ -11,7 +11,8 @@ use monitor::{
     Sight, Status,
 };
 
-use crate::incident::{Topic, name_of};
+use crate::cause::name_of;
+use crate::incident::Topic;
 use crate::recent::Recent;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{Agreement, End, Impact, Incident, Kind, Positions, Timeline, cause_of};

@@ -4,7 +4,7 @@
 use failover::Timestamp;
 use monitor::{Failing, Ledger, Monitor};
 
-use crate::incident::{failing_named, read_named};
+use crate::cause::{failing_named, read_named};
 use crate::{Entry, Incident, Kind, Recorder};
 
 /// After a longer pause, nothing is continued.
