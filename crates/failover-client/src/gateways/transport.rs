@@ -314,10 +314,12 @@ impl Gateways {
         let better_gateway = pin!(self.wait_until(|list| {
             resend != Resend::Never && !list.is_up(gateway) && list.first_up(untried).is_some()
         }));
+        if resend != Resend::Read {
+            return better_gateway.await;
+        }
+
         let full_gateway = pin!(async {
-            let is_hopeless = |list: &GatewayList| {
-                resend == Resend::Read && list.state(gateway) == GatewayState::Down && list.is_any_busy()
-            };
+            let is_hopeless = |list: &GatewayList| list.state(gateway) == GatewayState::Down && list.is_any_busy();
             self.wait_until(is_hopeless).await;
             self.0.runtime.sleep(self.read(GatewayList::silence_limit)).await;
             self.wait_until(is_hopeless).await;
