@@ -120,7 +120,12 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether the node may have frozen, and its peers miss it too. Their failing tests then say nothing about its links.
     pub fn seems_frozen(&self, node: usize) -> bool {
-        self.may_have_frozen(node) && self.failing_tests.iter().any(|(_, tested)| *tested == node)
+        self.may_have_frozen(node) && self.has_failed_test(node)
+    }
+
+    /// Returns whether any peer has failed to reach the node.
+    fn has_failed_test(&self, node: usize) -> bool {
+        self.failing_tests.iter().any(|(_, tested)| *tested == node)
     }
 
     pub fn reports_quorum(&self) -> bool {
@@ -223,7 +228,7 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether the majority goes on without a node that claims to be part of it. Its word may come from a proxy's cache.
     fn is_left_behind(&self, node: usize) -> bool {
-        if !self.failing_tests.iter().any(|(_, tested)| *tested == node) || self.peers.reached[node] != Some(false) {
+        if !self.has_failed_test(node) || self.peers.reached[node] != Some(false) {
             return false;
         }
         let Some(leader) = self.leader().filter(|leader| leader.leads && leader.node != node) else { return false };

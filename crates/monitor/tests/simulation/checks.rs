@@ -380,25 +380,17 @@ fn a_maintenance_neither_ends_nor_prolongs_the_minute_in_which_an_unstable_node_
     }
 }
 
-#[test]
-fn a_lag_ends_although_the_log_has_gone_back_with_a_restore() {
-    let mut observer = Observer::settled();
-    for indexes in [[500, 500, 500], [510, 510, 500], [510, 510, 510]] {
-        observer.nodes.iter_mut().zip(indexes).for_each(|(node, index)| node.health.commit_index = Some(index));
-        observer.pass(15);
-        assert_eq!(observer.status().problem(Key::Lagging(2)).is_some(), indexes == [510, 510, 500]);
-    }
-}
-
 /// Regression test: it was said to be hundreds of entries behind the index from before the restore.
 #[test]
-fn a_lag_after_a_restore_ends_although_a_node_has_not_returned() {
-    let mut observer = Observer::settled();
-    observer.nodes[1].failure = REFUSED;
-    for indexes in [[500, 500, 500], [510, 510, 500], [510, 510, 510]] {
-        observer.nodes.iter_mut().zip(indexes).for_each(|(node, index)| node.health.commit_index = Some(index));
-        observer.pass(15);
-        assert_eq!(observer.status().problem(Key::Lagging(2)).is_some(), indexes == [510, 510, 500]);
+fn a_lag_ends_although_the_log_has_gone_back_with_a_restore_whether_or_not_all_nodes_have_returned() {
+    for failure in [None, REFUSED] {
+        let mut observer = Observer::settled();
+        observer.nodes[1].failure = failure;
+        for indexes in [[500, 500, 500], [510, 510, 500], [510, 510, 510]] {
+            observer.nodes.iter_mut().zip(indexes).for_each(|(node, index)| node.health.commit_index = Some(index));
+            observer.pass(15);
+            assert_eq!(observer.status().problem(Key::Lagging(2)).is_some(), indexes == [510, 510, 500]);
+        }
     }
 }
 
