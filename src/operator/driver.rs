@@ -363,7 +363,6 @@ impl Driver {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
             full: records.full(),
-            last_resorts: records.last_resorts(&site, &topology::gateway_keys()),
             troubled_elsewhere: shared.troubled_beside(&self.operator.status(), &ids, &site, browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
             ..self.operator.gateways.get()

@@ -39,8 +39,6 @@ pub(crate) struct GatewayTrouble {
     pub blocked: Vec<String>,
     /// The ids of the nodes that they have an open incident of, and that this browser's own list lacks.
     pub troubled_elsewhere: Vec<String>,
-    /// The ids of the nodes that are out of service, and still serve travellers whom other nodes fail.
-    pub last_resorts: Vec<String>,
     /// Bookings have stopped at this one alone, and nobody books at the others.
     pub stopped: Option<String>,
 }

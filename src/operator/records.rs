@@ -87,13 +87,6 @@ impl Records {
         self.current().filter(|(_, page)| page.is_full).map(|(origin, _)| origin.clone()).collect()
     }
 
-    /// Returns the ids of the nodes that are out of service and still serve travellers. The `site` has those of the nodes with these
-    /// `keys`.
-    pub fn last_resorts(&self, site: &[String], keys: &[String]) -> Vec<String> {
-        let positions = self.current_about(keys).flat_map(|(_, page)| &page.last_resorts);
-        positions.filter_map(|position| site.get(*position).cloned()).collect()
-    }
-
     /// Returns for each gateway whose record says so whether it reaches any node.
     pub fn reach(&self) -> BTreeMap<String, bool> {
         self.current().filter_map(|(origin, page)| Some((origin.clone(), page.reaches_node?))).collect()
@@ -101,11 +94,8 @@ impl Records {
 
     /// Returns the origins of those that are about the nodes with these `keys`, which the `config.json` of a web server may lack.
     pub fn listing(&self, keys: &[String]) -> Vec<String> {
-        self.current_about(keys).map(|(origin, _)| origin.clone()).collect()
-    }
-
-    fn current_about(&self, keys: &[String]) -> impl Iterator<Item = (&String, &Page)> {
-        self.current().filter(move |(_, page)| keys.is_empty() || page.keys == keys)
+        let agreeing = self.current().filter(|(_, page)| keys.is_empty() || page.keys == keys);
+        agreeing.map(|(origin, _)| origin.clone()).collect()
     }
 
     /// Returns the latest page of each gateway that has answered the last request.

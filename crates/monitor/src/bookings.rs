@@ -5,10 +5,10 @@
 
 mod account;
 mod excuses;
-mod last_resort;
 mod outage;
 mod repetitions;
 mod shutout;
+mod stand_ins;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,13 +24,13 @@ pub(crate) use excuses::has_other_problem;
 use excuses::{
     Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_stop, nodes_to_try, reports_quorum,
 };
-use last_resort::StandIns;
 use outage::Outage;
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
 pub use shutout::ReadAccount;
 use shutout::Shutout;
+use stand_ins::StandIns;
 
 /// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,6 +100,8 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
+    /// The nodes that have lately served what another has failed. A page hears only of those that are out of service.
+    pub stand_ins: BTreeSet<usize>,
 }
 
 impl Experience {
@@ -359,6 +361,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
+            stand_ins: self.stand_ins.nodes(&self.reads, now),
         }
     }
 

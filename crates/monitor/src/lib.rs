@@ -22,10 +22,12 @@
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `confirmation` | when a problem is recorded and alerted |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
-//! | `status` | what can be spared |
+//! | `status` | what is known of the cluster and of each node |
+//! | `margin` | what can be spared |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
 //! | `bookings::excuses` | which known problems account for them |
+//! | `bookings::stand_ins` | which nodes serve what others have failed |
 //! | `bookings::outage` | when failures at several steps are one problem |
 //! | `bookings::shutout` | when travellers do not get as far as an attempt |
 //! | `reads` | which nodes fail what a traveller has to do before booking |
@@ -45,6 +47,7 @@ mod leadership;
 mod logs;
 mod lookout;
 mod machine;
+mod margin;
 mod network;
 mod notifier;
 mod observation;
@@ -70,6 +73,7 @@ pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;
+pub use margin::Remainder;
 pub use network::{Consensus, Cut, Network, Partition};
 pub use notifier::{Alert, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Scope, Sight};
@@ -83,6 +87,6 @@ pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome, Step};
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test, text};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
-pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
+pub use status::{Bookings, Contact, Leader, NodeStatus, Status, majority};
 pub use streak::{FailsAt, Failures};
 pub use unlisted::Member;

@@ -402,6 +402,7 @@ impl Monitor {
             problems,
             excused,
             maintenance,
+            is_last_resort: is_out && self.tracks.experience.stand_ins.contains(&node),
             is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),

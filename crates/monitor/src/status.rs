@@ -1,11 +1,11 @@
-//! The condition of the cluster, and the arithmetic of what can be spared.
+//! The condition of the cluster.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use failover::{FailureReason, Maintenance, Timestamp};
 
 use crate::policy::TRAILING_ENTRIES;
-use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, Remedy, Sight, Subject, TwoLeaders};
+use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -73,6 +73,8 @@ pub struct NodeStatus {
     /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
     pub excused: Vec<Problem>,
     pub maintenance: Option<Maintenance>,
+    /// It is out of service, and has lately served travellers whom another node has failed.
+    pub is_last_resort: bool,
     /// It receives the log, but does not vote yet.
     pub is_learner: bool,
     /// Bookings have stopped, and it has no majority.
@@ -146,16 +148,6 @@ impl NodeStatus {
         let is_about_address = |problem: &Problem| matches!(problem.key, Key::Misconfigured(_));
         self.votes && self.contact.answers_well() && self.problems.iter().all(is_about_address)
     }
-}
-
-/// What remains of the majority after a node is stopped.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remainder {
-    /// The majority remains, and this many further nodes may fail.
-    Majority(usize),
-    NoMajority,
-    /// The node does not count towards the majority now, so stopping it has no effect.
-    Unchanged,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -338,7 +330,7 @@ impl Status {
     }
 
     /// Returns how many listed addresses have to lead to a node that another one leads to, because the members are all accounted for.
-    fn counted_twice(&self) -> usize {
+    pub(crate) fn counted_twice(&self) -> usize {
         match self.unlisted_down() {
             0 => 0,
             count => (self.listed() + count).saturating_sub(self.size),
@@ -366,126 +358,5 @@ impl Status {
     /// Returns how many members are in the list.
     fn listed(&self) -> usize {
         self.nodes.iter().filter(|node| node.is_member).count()
-    }
-
-    /// Returns how many nodes may fail, whichever they are, without stopping bookings; `None` until all are checked, and while
-    /// bookings are in doubt.
-    pub fn may_fail(&self) -> Option<usize> {
-        if !self.is_checked() || self.are_bookings_in_doubt() {
-            return None;
-        }
-        Some(self.tolerance(&[]).unwrap_or(0))
-    }
-
-    /// Returns how many more nodes may fail once `node` is stopped; `None` if bookings may need it.
-    pub fn without(&self, node: usize) -> Option<usize> {
-        let machine = |address: usize| match self.problem(Key::Misconfigured(address)) {
-            Some(Problem { fault: Fault::SameAs(first), .. }) => *first,
-            _ => address,
-        };
-        let addresses: Vec<usize> = (0..self.nodes.len()).filter(|other| machine(*other) == machine(node)).collect();
-        self.tolerance(&addresses)
-    }
-
-    /// Returns what remains after `node` is stopped; `None` while this is unknown, or bookings have stopped anyway.
-    pub fn remainder(&self, node: usize) -> Option<Remainder> {
-        if !self.is_checked() || self.bookings == Bookings::No {
-            return None;
-        }
-
-        Some(match self.without(node) {
-            Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
-            Some(left) => Remainder::Majority(left),
-            // A node that is merely silent may still vote.
-            None if self.problem(Key::CutOff(node)).is_some() => Remainder::Unchanged,
-            None => Remainder::NoMajority,
-        })
-    }
-
-    /// Returns the nodes that cannot be taken out of service, which are those that [`Self::without`] has no answer for.
-    pub fn not_spare(&self) -> Vec<usize> {
-        let pair = |problem: &Problem| match (problem.key, problem.fault) {
-            (Key::Misconfigured(one), Fault::SameAs(other)) => Some((one, other)),
-            _ => None,
-        };
-        let pairs = self.problems.iter().filter_map(pair).chain(self.unsound_links());
-        let in_pairs: BTreeSet<usize> = pairs.flat_map(|(one, other)| [one, other]).collect();
-
-        // The others differ only in being dependable, so one count serves for a thousand of them.
-        let mut known = [None; 2];
-        let is_needed = |node: &usize| {
-            let count = || self.without(*node).is_none();
-            if in_pairs.contains(node) {
-                return count();
-            }
-            *known[usize::from(self.nodes[*node].is_dependable)].get_or_insert_with(count)
-        };
-        (0..self.nodes.len()).filter(is_needed).collect()
-    }
-
-    /// Returns the running nodes that bookings may need. A leader that keeps the others from electing one is not among them.
-    pub fn indispensable(&self) -> Vec<usize> {
-        let may_any_run = self.has_unidentified_voter();
-        let may_vote = |node: &NodeStatus| node.votes || (may_any_run && node.contact == Contact::Lost);
-        let is_to_be_stopped = |node: &usize| {
-            self.advice.iter().any(|advice| advice.remedy == Remedy::Stop && advice.nodes.contains(node))
-        };
-        self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
-    }
-
-    /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
-    /// log, and then votes for no other.
-    pub(crate) fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
-        if self.bookings == Bookings::No || self.stops_recur {
-            return None;
-        }
-
-        let remains = |node: usize| self.nodes[node].is_dependable && !stopped.contains(&node);
-        let voters = (0..self.nodes.len()).filter(|node| remains(*node)).count();
-        let most_cuts = self.cuts_among(remains).into_values().max().unwrap_or(0);
-        voters.checked_sub(majority(self.size) + self.counted_twice() + most_cuts)
-    }
-
-    /// Returns how many cut links each of these nodes has to the others, if it has any.
-    pub(crate) fn cuts_among(&self, is_among: impl Fn(usize) -> bool) -> BTreeMap<usize, usize> {
-        let mut cuts = BTreeMap::new();
-        for (one, other) in self.unsound_links().filter(|(one, other)| is_among(*one) && is_among(*other)) {
-            *cuts.entry(one).or_default() += 1;
-            *cuts.entry(other).or_default() += 1;
-        }
-        cuts
-    }
-
-    /// Returns whether a link between two nodes that are counted on may be cut.
-    pub fn may_have_cut(&self) -> bool {
-        !self.cuts_among(|node| self.nodes[node].is_dependable).is_empty()
-    }
-
-    fn unsound_links(&self) -> impl Iterator<Item = (usize, usize)> {
-        let cut = self.problems.iter().filter_map(|problem| problem.key.link());
-        cut.filter(|link| !self.doubtful_links.contains(link)).chain(self.doubtful_links.iter().copied())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_unlisted_node_is_no_spare_and_may_be_a_listed_one_that_is_lost() {
-        let well =
-            NodeStatus { contact: Contact::Steady, is_member: true, is_dependable: true, ..NodeStatus::default() };
-        let lost = NodeStatus { contact: Contact::Lost, is_dependable: false, ..well.clone() };
-        let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, ..Status::default() };
-        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(0), 1));
-        assert!(!status.has_unidentified_voter());
-
-        status.nodes.push(lost);
-        assert_eq!((status.may_fail(), status.unlisted_in_doubt()), (Some(0), 0));
-        assert!(status.has_unidentified_voter());
-
-        // It then is the one behind a load balancer in the list.
-        status.nodes[2].is_named_by_peers = true;
-        assert!(!status.has_unidentified_voter());
     }
 }

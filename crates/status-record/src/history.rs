@@ -23,6 +23,8 @@ pub struct History {
     pub reached_elsewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
+    /// The nodes that are out of service, and that travellers fall back on now.
+    pub last_resorts: BTreeSet<String>,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -81,6 +83,7 @@ impl History {
             recurring_in_one_record: failover::sort::collect(witnesses.iter().flat_map(Witness::recurring_kinds)),
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
+            last_resorts: replicas.iter().flat_map(|replica| replica.last_resorts(machines)).collect(),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),

@@ -164,6 +164,13 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
+    /// Returns the machines that are out of service, and that travellers fall back on now.
+    pub(crate) fn last_resorts(&self, machines: &Machines<'_>) -> Vec<String> {
+        let Some(page) = self.current_page() else { return Vec::new() };
+        let nodes = self.nodes(machines);
+        page.last_resorts.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
+    }
+
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.
     fn nodes(&self, machines: &Machines<'_>) -> Vec<Option<String>> {
         let Machines { ids, keys, find_former, .. } = *machines;

@@ -133,11 +133,6 @@ impl Observer {
         self.run.reaches_node
     }
 
-    /// Returns the nodes that are out of service, and that travellers depend on.
-    pub fn last_resorts(&self) -> Vec<usize> {
-        Vec::from_iter(self.run.ledger.last_resorts(self.status(), clock::now()))
-    }
-
     /// Returns the attempts since the start of the program.
     pub fn attempts(&self) -> Attempts {
         self.attempts

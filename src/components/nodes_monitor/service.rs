@@ -48,11 +48,11 @@ impl Evidence {
     /// Returns `None` for a node that is in service. "Safe to stop" needs the word of both the cluster and this browser.
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
-        let can_be_spared = self.can_be_spared && !self.is_last_resort;
-        let why_needed = if self.can_be_spared { text.why_last_resort } else { text.why_needed };
+        let why_needed = if self.is_last_resort { text.why_last_resort } else { text.why_needed };
         // A node that is cut off does not know of its return.
         let is_out = self.own == Some(Maintenance::OutOfService) && self.said != Some(Progress::Returning);
-        let status = |progress, words, why| Some(Status { progress, words, why, is_needed: is_out && !can_be_spared });
+        let status =
+            |progress, words, why| Some(Status { progress, words, why, is_needed: is_out && !self.can_be_spared });
         if !is_out {
             let is_returning = self.own.is_some() || self.said == Some(Progress::Returning) && self.answers;
             let why = if self.answers { text.why_returning } else { text.why_awaited };
@@ -64,7 +64,7 @@ impl Evidence {
 
         let absent = gone_for_maintenance(self.is_silent);
         let has_left = if self.is_by_file { self.is_known_to_all } else { self.said == Some(Progress::Ready) };
-        match (can_be_spared, has_left, self.answers) {
+        match (self.can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, why_needed),
             (false, _, false) => status(Progress::Leaving, absent, why_needed),
             (true, true, true) if self.are_bookings_in_doubt => {
@@ -111,17 +111,6 @@ mod tests {
         assert_eq!(progress(dead), None, "a node that was not restarted is down");
     }
 
-    /// Regression test: it was "safe to stop", and stopping it ended all bookings.
-    #[test]
-    fn a_node_that_travellers_fall_back_on_is_needed() {
-        let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Ready));
-        let ready = Evidence { own, said, can_be_spared: true, answers: true, ..Evidence::default() };
-        let status = Evidence { is_last_resort: true, ..ready }.status().unwrap();
-
-        let text = maintenance();
-        assert_eq!((status.words, status.why, status.is_needed), (text.needed, text.why_last_resort, true));
-    }
-
     #[test]
     fn a_node_that_only_its_peers_reach_or_that_hangs_is_not_called_stopped() {
         let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Ready));
@@ -150,6 +139,7 @@ mod tests {
             (Evidence { may_be_forgotten: true, answers: false, ..ready }, text.stopped, text.why_forgotten),
             (Evidence { said: Some(Progress::Returning), answers: false, ..ready }, text.returning, text.why_awaited),
             (needed, text.needed, text.why_needed),
+            (Evidence { is_last_resort: true, ..needed }, text.needed, text.why_last_resort),
             (Evidence { answers: false, ..needed }, text.stopped, text.why_needed),
         ];
         for (evidence, words, why) in cases {

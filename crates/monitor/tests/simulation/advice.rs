@@ -8,7 +8,7 @@ use crate::cluster::Defect::*;
 use crate::cluster::{Class, Cluster, Effect};
 use crate::gateway::{Gateway, calendar_ms};
 use crate::page::Page;
-use crate::rules::{after, problems};
+use crate::rules::{after, on_bookings, problems};
 
 fn remedies(page: &Page) -> Vec<(Remedy, Vec<usize>)> {
     page.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone())).collect()
@@ -198,4 +198,26 @@ fn a_leader_that_is_to_be_stopped_is_not_called_indispensable() {
     let mut page = after(0, &[(0, Firewalled)]);
     page.pass_until(|status| status.advice.iter().any(|advice| advice.remedy == Remedy::Stop));
     assert_eq!(page.status().indispensable(), [1, 2]);
+}
+
+/// Regression test: it was "safe to stop", and stopping it ended all bookings.
+#[test]
+fn a_node_in_maintenance_is_needed_as_soon_as_travellers_fall_back_on_it_and_before_the_others_are_blamed() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.gateways[0].out_of_service = vec![4];
+    page.set_maintenance(4, true);
+    page.pass(20);
+    assert_eq!((page.status().without(4), page.status().may_fail()), (Some(1), Some(1)));
+
+    page.cluster.defects.extend([0, 1, 2, 3].map(|node| (node, on_bookings(Effect::Fail))));
+    page.pass(2);
+    page.read_records();
+    assert_eq!(problems(&page), []);
+    for status in [page.status(), page.gateways[0].status()] {
+        assert_eq!((status.without(4), status.may_fail(), status.indispensable()), (None, Some(0), vec![4]));
+    }
+
+    page.cluster.defects.clear();
+    page.pass_until(|status| status.without(4) == Some(1));
 }

@@ -38,6 +38,7 @@ pub struct Gateway {
     pub is_running: bool,
     /// It hears none of the gateways, not even itself.
     pub is_deaf: bool,
+    pub out_of_service: Vec<usize>,
     /// Since when each gateway has not answered, or has reached no node while another does.
     lost: BTreeMap<usize, Timestamp>,
     reviewed: Timestamp,
@@ -76,6 +77,7 @@ impl Gateway {
             number,
             is_running: true,
             is_deaf: false,
+            out_of_service: Vec::new(),
             lost: BTreeMap::new(),
             reviewed: now,
             monitor: Monitor::new(cluster.nodes().len(), now),
@@ -253,7 +255,8 @@ impl Gateway {
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
             watched.follow_check(now);
-            observations.push(Observation::Node(node, watched.facts.reached_elsewhere(watched.is_reached_elsewhere)));
+            let facts = watched.facts.reached_elsewhere(watched.is_reached_elsewhere);
+            observations.push(Observation::Node(node, facts.in_maintenance(self.out_of_service.contains(&node))));
             if let Some((_, took, reply)) = watched.report.take_if(|(began, took, _)| *began + *took <= now) {
                 observations.push(Observation::Asked { node, took, reply });
             }
@@ -290,6 +293,7 @@ impl Gateway {
         status_record::Page {
             last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
             last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
+            last_resorts: self.status().nodes_where(|node| node.is_last_resort),
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

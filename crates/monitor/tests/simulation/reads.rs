@@ -243,15 +243,15 @@ fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
 }
 
 #[test]
-fn a_node_that_is_out_of_service_is_a_last_resort_for_the_kind_of_read_that_another_fails() {
+fn a_node_that_is_out_of_service_is_a_stand_in_for_the_kind_of_read_that_another_fails() {
     let mut page = after(0, &[]);
     page.set_maintenance(2, true);
     page.pass(2);
 
-    for (served, last_resorts) in [(Read::Departures, vec![]), (Read::Seats, vec![2])] {
+    for (served, stand_ins) in [(Read::Departures, vec![]), (Read::Seats, vec![2])] {
         let mut ledger = Ledger::default();
         count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
         count(&mut ledger, &page, 5, (0, Read::Seats, ReadOutcome::Unanswered));
-        assert_eq!(Vec::from_iter(ledger.last_resorts(page.status(), second(6))), last_resorts);
+        assert_eq!(Vec::from_iter(ledger.review(second(6)).stand_ins), stand_ins);
     }
 }

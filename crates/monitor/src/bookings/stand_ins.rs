@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use super::{Ledger, Outcome, Unserved};
+use super::{Outcome, Unserved};
 use crate::policy::BOOKING_COUNTS_FOR;
-use crate::reads::Step;
+use crate::reads::{FailedReads, Step};
 use crate::{NodeStatus, Status};
 
 /// What nodes have served that others may have failed.
@@ -32,29 +32,23 @@ impl StandIns {
 
     /// Takes a read that any node has served.
     pub fn note_read(&mut self, node: usize, step: Step, status: &Status, now: Timestamp) {
-        if is_out(node, status) {
+        if status.nodes.get(node).is_some_and(NodeStatus::is_out_of_service) {
             self.reads.insert(step, (node, now));
         } else {
             self.reads.remove(&step);
         }
     }
-}
 
-impl Ledger {
-    /// Returns the nodes that are out of service, and have lately served what another node has failed.
-    pub fn last_resorts(&self, status: &Status, now: Timestamp) -> BTreeSet<usize> {
-        let mut lately = Vec::from_iter(self.stand_ins.bookings.iter().map(|(node, at)| (*node, *at)));
-        for (step, (node, at)) in &self.stand_ins.reads {
-            if self.reads.failing(*step).any(|other| other != *node) {
+    /// Returns the nodes that have lately served what another node has failed.
+    pub fn nodes(&self, failed: &FailedReads, now: Timestamp) -> BTreeSet<usize> {
+        let mut lately = Vec::from_iter(self.bookings.iter().map(|(node, at)| (*node, *at)));
+        for (step, (node, at)) in &self.reads {
+            if failed.failing(*step).any(|other| other != *node) {
                 lately.push((*node, *at));
             }
         }
 
-        lately.retain(|(node, at)| now.since(*at) <= BOOKING_COUNTS_FOR && is_out(*node, status));
+        lately.retain(|(_, at)| now.since(*at) <= BOOKING_COUNTS_FOR);
         lately.into_iter().map(|(node, _)| node).collect()
     }
-}
-
-fn is_out(node: usize, status: &Status) -> bool {
-    status.nodes.get(node).is_some_and(NodeStatus::is_out_of_service)
 }
