@@ -193,6 +193,7 @@ impl Ledger {
         }
         for (node, attempt) in with(Outcome::Succeeded) {
             self.note_sent_here(attempt.began);
+            self.stand_ins.note_served(*node, status, now);
             self.succeed(*node, attempt.booking, now);
         }
     }

@@ -5,7 +5,8 @@ use monitor::{
     ReadOutcome, Status, Step,
 };
 
-use crate::cluster::Defect::{CannotReach, Killed};
+use crate::cluster::Defect::{self, CannotReach, Killed};
+use crate::cluster::{Class, Effect};
 use crate::ledger::{blamed_after, second};
 use crate::observer::Observer;
 use crate::page::Page;
@@ -253,5 +254,24 @@ fn a_node_that_is_out_of_service_is_a_stand_in_for_the_kind_of_read_that_another
         count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
         count(&mut ledger, &page, 5, (0, Read::Seats, ReadOutcome::Unanswered));
         assert_eq!(Vec::from_iter(ledger.review(second(6)).stand_ins), stand_ins);
+    }
+}
+
+/// Regression test: it was "safe to stop" while the gateway of the travellers reached no other node.
+#[test]
+fn a_node_that_is_out_of_service_is_a_stand_in_when_it_serves_a_gateway_at_which_all_others_have_a_problem() {
+    let hanging = Defect::Requests(Class::All, Effect::Hang, 100);
+    for (defect, troubled) in [Defect::Hidden, Defect::Erring, hanging].into_iter().flat_map(|one| [(one, 1), (one, 2)])
+    {
+        let mut page = after(0, &[]);
+        page.gateways[0].out_of_service = vec![2];
+        page.is_night = true;
+        page.cluster.defects.extend((0..troubled).map(|node| (node, defect)));
+        page.pass(20);
+        assert!(!page.gateways[0].status().nodes[2].is_last_resort, "nobody has used it");
+
+        page.gateways[0].read(&page.cluster, 2, Read::Seats, 0, page.now);
+        page.pass(2);
+        assert_eq!(page.gateways[0].status().nodes[2].is_last_resort, troubled == 2, "{defect:?}");
     }
 }
