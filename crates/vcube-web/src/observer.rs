@@ -1,10 +1,10 @@
 //! Runs the monitor on what the gateway has found out. `/health`, the log, the metrics and the record follow from its status.
 
+mod pauses;
 #[cfg(test)]
 mod tests;
 mod words;
 
-use std::ops::Range;
 use std::time::Duration;
 
 use failover::Timestamp;
@@ -18,13 +18,12 @@ use crate::node::{Health, Node, reaches_any};
 use crate::record::{LastRun, Machine, Record, Review};
 use crate::siblings::{self, Clocks, Latest, Sibling};
 use crate::{clock, locked, maintenance};
+pub use pauses::Pauses;
 use words::Log;
 
 /// How often the status is brought up to date.
 pub const REVIEW_EVERY: Duration = Duration::from_millis(250);
-/// After this time between two reviews, the process has paused.
-const SHORTEST_PAUSE: Duration = Duration::from_secs(1);
-/// After a longer pause, it has not watched the nodes.
+/// After a longer time between two reviews, the process has not watched the nodes.
 const LONGEST_STEP: Duration = Duration::from_secs(4);
 
 pub struct Observer {
@@ -48,8 +47,7 @@ struct Run {
     monitor: Monitor,
     ledger: Ledger,
     reviewed: Timestamp,
-    /// When the process last paused.
-    pause: Range<Timestamp>,
+    pauses: Pauses,
 }
 
 impl Run {
@@ -62,7 +60,7 @@ impl Run {
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
             reviewed: clock::now(),
-            pause: Range::default(),
+            pauses: Pauses::default(),
         }
     }
 
@@ -93,7 +91,7 @@ impl Run {
         for (index, is_in_maintenance) in in_maintenance.into_iter().enumerate() {
             let (node, health) = (&nodes[index], &healths[index]);
             node.note_maintenance(is_in_maintenance);
-            observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed, &self.pause)));
+            observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed, &self.pauses)));
 
             let facts = health.facts.in_maintenance(is_in_maintenance);
             let facts = facts.reached_elsewhere(siblings::reach(siblings, node));
@@ -154,11 +152,14 @@ impl Observer {
         words::conditions(self.status(), nodes)
     }
 
+    /// Returns how long the last review still holds.
+    pub fn holds_for(&self) -> Duration {
+        (self.run.reviewed + REVIEW_EVERY).since(clock::now())
+    }
+
     /// Makes a review unless the last one still holds, so that a flood of probes costs little.
     pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling]) {
-        let now = clock::now();
-        let is_recent = now.since(self.run.reviewed) < REVIEW_EVERY;
-        if !(is_recent && self.status().is_checked() && self.run.goes_on(nodes, now)) {
+        if self.holds_for().is_zero() || !self.status().is_checked() || !self.run.goes_on(nodes, clock::now()) {
             self.review(nodes, siblings);
         }
     }
@@ -183,9 +184,7 @@ impl Observer {
             }
         }
         self.run.reviewed = now;
-        if now.since(reviewed) >= SHORTEST_PAUSE {
-            self.run.pause = reviewed..now;
-        }
+        self.run.pauses.note(reviewed..now);
 
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();

@@ -1,12 +1,11 @@
 //! A node's answer to the request for its view of the others.
 
-use std::ops::Range;
-
 use axum::http::Response;
 use failover::Timestamp;
 use monitor::{Listed, Observation, Reply};
 use serde_json::Value;
 
+use crate::observer::Pauses;
 use crate::{clock, headers};
 
 pub const PATH: &str = "/api/cluster/view";
@@ -27,8 +26,8 @@ impl View {
         Self::new(has_passed.then(Response::default), asked)
     }
 
-    /// The last `pause` of the gateway itself is no part of the time that the node has taken.
-    pub fn observation(&self, node: usize, listed: &[Listed<'_>], pause: &Range<Timestamp>) -> Observation {
+    /// The `pauses` of the gateway itself are no part of the time that the node has taken.
+    pub fn observation(&self, node: usize, listed: &[Listed<'_>], pauses: &Pauses) -> Observation {
         let reply = match &self.answer {
             None => Reply::Silent,
             Some(answer) if answer.status().is_server_error() => Reply::Failed,
@@ -39,8 +38,7 @@ impl View {
                 None => Reply::Unsupported,
             },
         };
-        let paused = self.answered.min(pause.end).since(self.asked.max(pause.start));
-        Observation::Asked { node, took: self.answered.since(self.asked).saturating_sub(paused), reply }
+        Observation::Asked { node, took: pauses.running_time(self.asked..self.answered), reply }
     }
 }
 
@@ -58,7 +56,7 @@ mod tests {
     fn reply(view: View) -> Reply {
         let view = View { asked: second(5), answered: second(7), ..view };
         let Observation::Asked { node, took, reply } =
-            view.observation(1, &[Listed { id: Some("a"), ..Listed::default() }], &Range::default())
+            view.observation(1, &[Listed { id: Some("a"), ..Listed::default() }], &Pauses::default())
         else {
             panic!("another observation")
         };
@@ -86,19 +84,6 @@ mod tests {
             matches!(reply(View::new(page.ok(), Timestamp::ZERO)), Reply::Failed)
         });
         assert_eq!(has_failed, [true, false]);
-    }
-
-    /// Regression test: a distant node was "unstable", because the gateway's machine kept pausing.
-    #[test]
-    fn a_pause_of_the_gateway_is_no_part_of_the_time_of_a_node() {
-        let view = View { answer: None, asked: second(5), answered: second(9) };
-        for (from, to, expected) in [(6, 9, 1), (4, 10, 0), (1, 4, 4), (10, 12, 4)] {
-            let observation = view.observation(0, &[], &(second(from)..second(to)));
-            assert!(
-                matches!(observation, Observation::Asked { took, .. } if took.as_secs() == expected),
-                "{from} to {to}"
-            );
-        }
     }
 
     /// Regression test: a late report showed that a node had been reached after its death.

@@ -89,8 +89,9 @@ impl Supervisor {
 
     async fn review_regularly(&self) {
         loop {
-            drop(self.server.observed());
-            sleep(REVIEW_EVERY).await;
+            let holds_for = self.server.observed().0.holds_for();
+            // A review that takes longer than it holds must leave the others their turn.
+            sleep(holds_for.max(REVIEW_EVERY / 2)).await;
         }
     }
 
