@@ -219,6 +219,7 @@ fn continue_with(known: &mut Incident, found: Incident) {
         known.end = found.end;
     }
 
+    known.is_refuted = found.is_refuted;
     if found.subject.len() > known.subject.len() {
         known.subject = found.subject;
     }

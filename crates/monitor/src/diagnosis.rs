@@ -30,6 +30,8 @@ pub struct Diagnosis<'a> {
     may_be_disconnected: bool,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
+    /// When that leader has last spoken itself; `None` if it cannot be asked, so that the word of its followers has to do.
+    pub leader_heard_at: Option<Timestamp>,
     /// The pairs of running nodes of which the first has failed to reach the second.
     pub failing_tests: BTreeSet<(usize, usize)>,
     /// The links between these, each with its lower position first.
@@ -64,6 +66,7 @@ impl<'a> Diagnosis<'a> {
             has_reports: reports().next().is_some(),
             may_be_disconnected: !any_answers && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
             quorum_seen: None,
+            leader_heard_at: None,
             failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
             unproven_links: BTreeSet::new(),
@@ -75,6 +78,8 @@ impl<'a> Diagnosis<'a> {
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.peers.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
+        let leader = diagnosis.leader().filter(|leader| nodes[leader.node].contact() != Contact::Lost);
+        diagnosis.leader_heard_at = leader.map(|leader| diagnosis.peers.claims[leader.node].at);
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =
             sort::collect(diagnosis.failing_tests.iter().map(|(from, to)| (*from.min(to), *from.max(to))));

@@ -87,7 +87,7 @@ impl Monitor {
                 self.tracks.offline.update(Key::Offline, Finding::Certain(Fault::Offline { has_network }), now);
                 self.tracks.offline.confirm(CONFIRMED_AFTER, now);
                 let diagnosis = Diagnosis::new(&self.evidence);
-                self.status = self.summarise(&diagnosis, self.judge_stop(&diagnosis), now);
+                self.status = self.summarise(&diagnosis, self.stop(&diagnosis).judge(), now);
             }
         }
     }
@@ -161,21 +161,22 @@ impl Monitor {
         let diagnosis = Diagnosis::new(&self.evidence);
         let is_opening = self.lookout.is_opening();
 
+        let is_way_at_fault = self.stop(&diagnosis).is_way_at_fault();
         for (node, log) in logs.into_iter().enumerate() {
+            self.tracks.update_absence(node, &diagnosis, is_way_at_fault, now);
             self.tracks.update_node(node, &diagnosis, log, is_opening, now);
         }
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
-        let judgement = self.judge_stop(&diagnosis);
+        let judgement = self.stop(&diagnosis).judge();
         let stop = judgement.finding;
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
         }
-        if self.lookout.is_first_look() || judgement.is_refuted_by_record {
-            // A stop from before a gap that is not found again has been over for some of that time. One that the gateways refute may
-            // never have been real.
+        if self.lookout.is_first_look() || judgement.is_over {
+            // A stop from before a gap that is not found again has been over for some of that time.
             self.tracks.stopped.finish_clearing();
         }
         if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {
@@ -204,8 +205,8 @@ impl Monitor {
         self.status = self.summarise(&diagnosis, judgement, now);
     }
 
-    fn judge_stop(&self, diagnosis: &Diagnosis<'_>) -> Judgement {
-        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read }.judge()
+    fn stop<'a>(&'a self, diagnosis: &'a Diagnosis<'a>) -> Stop<'a> {
+        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read }
     }
 
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.

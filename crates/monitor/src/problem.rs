@@ -285,10 +285,10 @@ impl Track {
         self.follow(source, key, finding, holds(key).begin, now);
     }
 
-    /// Takes a finding that rests on answers with this `latency`. It has to hold until one that was asked for since has arrived,
+    /// Takes a finding that rests on answers of this `age`. It has to hold until one that was asked for since has arrived,
     /// behind the one that was on its way.
-    pub fn update_late(&mut self, key: Key, finding: Finding, latency: Duration, now: Timestamp) {
-        let hold = holds(key).begin.max((latency + ASK_CLOSELY) * 2);
+    pub fn update_late(&mut self, key: Key, finding: Finding, age: Duration, now: Timestamp) {
+        let hold = holds(key).begin.max((age + ASK_CLOSELY) * 2);
         self.follow(Source::Own, key, finding, hold, now);
     }
 

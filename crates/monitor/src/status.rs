@@ -181,7 +181,7 @@ pub struct Status {
     /// All that answers is something else than the nodes, such as a limiter.
     pub is_intercepted: bool,
     /// No node answers a page, and yet the gateways go on seeing bookings succeed.
-    pub(crate) is_way_at_fault: bool,
+    pub is_way_at_fault: bool,
     pub leader: Option<Leader>,
     pub two_leaders: Option<TwoLeaders>,
     /// Who reaches whom. No hold time applies, so a cut is there before it is a problem.

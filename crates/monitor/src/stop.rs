@@ -5,7 +5,7 @@ use failover::{FailureReason, Timestamp};
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::lookout::Lookout;
-use crate::policy::{BOOKING_COUNTS_FOR, BOOKING_TAKES, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
+use crate::policy::{BOOKING_COUNTS_FOR, BOOKING_TAKES, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
 use crate::problem::Finding;
 use crate::tracks::Tracks;
 use crate::{Contact, Fault, Key, Scope};
@@ -27,8 +27,8 @@ pub struct Judgement {
     pub by_checks: Finding,
     /// When a booking has succeeded in spite of all that is wrong now.
     pub disproved_at: Option<Timestamp>,
-    /// The gateways have seen such a booking, and have no stop.
-    pub is_refuted_by_record: bool,
+    /// Such a booking shows that a stop is over, or may never have been real.
+    pub is_over: bool,
     /// A page reaches none of the site's nodes, while the gateways go on seeing bookings succeed.
     pub is_way_at_fault: bool,
 }
@@ -38,11 +38,13 @@ impl Stop<'_> {
         let by_checks = self.by_checks();
         let disproved_at = self.disproved_at();
         let is_off_record = self.tracks.by_gateways.is_some() && !self.tracks.is_recorded(Key::Stopped);
+        let began = self.tracks.stopped.problem().map(|stop| stop.since);
+        let has_booked_since = began.is_some_and(|at| self.tracks.experience.sent_at > Some(at + LOSS_SHOWS_WITHIN));
         Judgement {
             finding: if disproved_at.is_some() { Finding::Absent } else { self.without_disproof(by_checks) },
             by_checks,
             disproved_at,
-            is_refuted_by_record: is_off_record && disproved_at.is_some(),
+            is_over: disproved_at.is_some() && (is_off_record || has_booked_since),
             is_way_at_fault: self.is_way_at_fault(),
         }
     }
@@ -105,7 +107,8 @@ impl Stop<'_> {
         (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
     }
 
-    fn is_way_at_fault(&self) -> bool {
+    /// See [`Judgement::is_way_at_fault`].
+    pub fn is_way_at_fault(&self) -> bool {
         let experience = &self.tracks.experience;
         let counts = |at: Timestamp| self.lookout.now.since(at) <= BOOKING_COUNTS_FOR && self.follows_failures(at);
         let others_book = experience.telling_success().is_some_and(counts) && experience.failures.is_none();

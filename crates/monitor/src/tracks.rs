@@ -56,6 +56,26 @@ impl Tracks {
         ])
     }
 
+    /// Follows whether a node is down or unreachable. See [`crate::stop::Judgement::is_way_at_fault`].
+    pub fn update_absence(&mut self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool, now: Timestamp) {
+        let evidence = &diagnosis.evidence()[node];
+        if evidence.is_planned() {
+            return self.nodes[node].absent.excuse(now);
+        }
+
+        let absence = match diagnosis.absence(node) {
+            down @ Finding::Present(Fault::Down(_)) => {
+                let last_known = self.last_known(node, diagnosis, is_way_at_fault);
+                last_known.filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
+            }
+            finding => finding,
+        };
+        let track = &mut self.nodes[node].absent;
+        track.update(Key::Absent(node), absence, now);
+        track.backdate(evidence.fell_silent(now));
+    }
+
+    /// Follows the other problems of a node.
     pub fn update_node(
         &mut self,
         node: usize,
@@ -64,12 +84,6 @@ impl Tracks {
         is_opening: bool,
         now: Timestamp,
     ) {
-        let absence = match diagnosis.absence(node) {
-            down @ Finding::Present(Fault::Down(_)) => {
-                self.last_known(node, diagnosis).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
-            }
-            finding => finding,
-        };
         // What is found once the first requests have ended may have been there before the observer.
         let evidence = &diagnosis.evidence()[node];
         let is_asked = self.nodes.len() <= MOST_ASKED || evidence.facts().is_some_and(|facts| facts.is_of_gateway);
@@ -90,19 +104,13 @@ impl Tracks {
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
         let tracks = &mut self.nodes[node];
-        if evidence.is_planned() {
-            tracks.absent.excuse(now);
-        } else {
-            tracks.absent.update(Key::Absent(node), absence, now);
-            tracks.absent.backdate(evidence.fell_silent(now));
-        }
         if let Some(since) = diagnosis.runs_apart_since(node) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
             tracks.cut_off.backdate(Some(since));
         } else {
-            // A late answer may date from an election.
-            let latency = evidence.latency().unwrap_or_default();
-            tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), latency, now);
+            // A late answer may date from an election, and an old word of the leader from before it has lost its own majority.
+            let age = evidence.latency().max(diagnosis.leader_heard_at.map(|at| now.since(at))).unwrap_or_default();
+            tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
         }
         let failing_calls = seen(&tracks.failing_calls, failing_calls);
         tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);
@@ -223,7 +231,7 @@ impl Tracks {
     }
 
     /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
-    fn last_known(&self, node: usize, diagnosis: &Diagnosis<'_>) -> Option<Finding> {
+    fn last_known(&self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool) -> Option<Finding> {
         let on_record = self.on_record(node);
         if on_record.is_down {
             return None;
@@ -231,7 +239,7 @@ impl Tracks {
         if on_record.is_unreachable {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: true }));
         }
-        if on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
+        if is_way_at_fault || on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: false }));
         }
 

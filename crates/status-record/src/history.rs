@@ -114,6 +114,7 @@ impl History {
         }
 
         forget_returned_nodes(&mut history.incidents);
+        end_unreachability_with_death(&mut history.incidents);
         let unserved = self.times_without_sound_node();
         judge_impact(&mut history.incidents, self.began(), &unserved);
         failover::sort::by_key(&mut history.incidents, |one| Reverse(one.began));
@@ -212,7 +213,7 @@ impl History {
                 // Only the page misses these nodes, or its gateway too, which has heard of bookings at one that reaches them.
                 Kind::Stopped => {
                     let is_reached = |node| self.in_sight.contains(node) || self.reached_elsewhere.contains(node);
-                    !own.subject.is_empty() && own.subject.iter().all(is_reached)
+                    own.is_refuted || (!own.subject.is_empty() && own.subject.iter().all(is_reached))
                 }
                 _ => false,
             };
@@ -277,6 +278,18 @@ fn absorb(shared: &mut Incident, own: Incident) {
     shared.requests.longest_ms = shared.requests.longest_ms.max(own.requests.longest_ms);
     shared.by = own.by.or(shared.by.take());
     shared.reason = own.reason.or(shared.reason.take());
+}
+
+/// A node is not down and unreachable at once. The browser and the gateways do not find its death at the same time.
+fn end_unreachability_with_death(all: &mut [Incident]) {
+    let down = all.iter().filter(|one| one.kind == Kind::Down && one.is_open()).flat_map(Incident::node_periods);
+    let died: BTreeMap<String, u64> = down.filter(|one| one.ended.is_none()).map(|one| (one.node, one.began)).collect();
+
+    for one in all.iter_mut().filter(|one| one.kind == Kind::Unreachable && one.is_open()) {
+        if let [node] = &one.subject[..] {
+            one.ended = died.get(node).copied().filter(|at| *at > one.began);
+        }
+    }
 }
 
 /// Takes the nodes that are back out of a stop that lasts, because an operator reads it as what is missing now.

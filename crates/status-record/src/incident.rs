@@ -153,7 +153,7 @@ pub struct Incident {
     pub found_at: Option<u64>,
     /// Its gateway's clock was in doubt, so it may have happened at another time.
     pub is_time_uncertain: bool,
-    /// Its gateway has heard from another that this was not so. That holds even when the other's record cannot be read.
+    /// Its observer has heard from another that this was not so. That holds even when the other's record cannot be read.
     pub is_refuted: bool,
     /// Of a node that fails calls or is cut off: that rests on the observer's own requests, or on the word of another gateway. So its
     /// way to the node may be at fault, or it may have missed the end. Of a maintenance: it is in the gateway's own `config.json`.

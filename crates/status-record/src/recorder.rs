@@ -245,12 +245,11 @@ impl Recorder {
             Fault::FailingBookings { at: FailsAt::Read(read), .. } => Some(read.as_str().to_owned()),
             _ => None,
         };
-        let is_refuted = matches!(kind, Kind::Down | Kind::Unreachable)
-            && problem
-                .key
-                .nodes()
-                .iter()
-                .all(|node| moment.status.nodes[*node].elsewhere == Elsewhere::ReachedAllAlong);
+        let is_refuted = match problem.key {
+            Key::Absent(node) => moment.status.nodes[node].elsewhere == Elsewhere::ReachedAllAlong,
+            Key::Stopped => moment.status.is_way_at_fault,
+            _ => false,
+        };
         let is_probed = match (problem.key, problem.recorded_as) {
             (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),
             (Key::Absent(node), Fault::Forbidden) => !moment.status.nodes[node].is_named_by_peers,

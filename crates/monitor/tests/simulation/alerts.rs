@@ -7,7 +7,7 @@ use crate::cases::{faults, summary, told, watching, with};
 use crate::cluster::Cluster;
 use crate::cluster::Defect::*;
 use crate::observer::{Observer, REFUSED};
-use crate::page::Page;
+use crate::page::{Page, SECOND};
 
 #[test]
 fn a_node_that_keeps_crashing_is_unstable_and_told_once() {
@@ -267,4 +267,21 @@ fn the_loss_of_a_node_and_the_stop_that_it_causes_share_an_alert() {
 
     let began = |alert: &Alert| alert.began.iter().map(|problem| problem.key).collect::<Vec<_>>();
     assert_eq!(Vec::from_iter(alerts.iter().map(began)), [vec![Key::Absent(2)], vec![Key::Stopped, Key::Absent(0)]]);
+}
+
+/// Regression test: "Bookings have been stopped for 20 s" stood beside "Last booking: 8 s ago".
+#[test]
+fn a_booking_ends_a_stop_however_soon_the_next_one_begins() {
+    for (sent_ago, is_over) in [(0, true), (15, false)] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.health.quorum = Some(false));
+        observer.pass(15);
+        observer.nodes = Observer::start().nodes;
+        observer.pass(1);
+
+        let sent_at = Some(observer.now.saturating_sub(sent_ago * SECOND));
+        let booked = Experience { succeeded_at: Some(observer.now), sent_at, ..Experience::default() };
+        observer.monitor.handle([Observation::Bookings(booked)], observer.now);
+        assert_eq!(observer.status().problem(Key::Stopped).is_none(), is_over);
+    }
 }

@@ -375,6 +375,20 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
     assert!(poll(&observer).is_some_and(|all_clear| all_clear.was_way_at_fault));
 }
 
+/// Regression test: all rows said "down" beside "Others have booked since".
+#[test]
+fn the_nodes_that_the_gateways_do_not_miss_are_only_unreachable_as_soon_as_others_have_booked() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    observer.pass(4);
+    let booked = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
+    let record = [Observation::Recorded(Some(recorded(&[Key::Absent(2)]))), Observation::Bookings(booked)];
+    observer.monitor.handle(record, observer.now);
+
+    let is_unreachable = |node: usize| observer.status().nodes[node].problems[0].fault.is_unreachable();
+    assert_eq!([0, 1, 2].map(is_unreachable), [true, true, false]);
+}
+
 #[test]
 fn the_way_from_a_page_is_blamed_only_while_others_go_on_booking() {
     let failures = Failures { since: Timestamp::ZERO, attempts: 20, at: FailsAt::Booking };

@@ -4,6 +4,7 @@ use failover::{Duration, HealthReport, Timestamp};
 use monitor::{Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Recorded, Remedy, Reply};
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
+use crate::observer::Observer;
 use crate::page::{Page, SECOND};
 
 fn check(facts: &mut NodeFacts, node: usize, health: &HealthReport, now: Timestamp) -> Observation {
@@ -330,4 +331,24 @@ fn a_short_stop_that_a_node_has_witnessed_is_recorded_although_that_node_is_lost
     page.pass_until(|status| status.answering() == 1);
 
     assert!(page.status().problem(Key::Stopped).is_some_and(|stop| stop.is_confirmed));
+}
+
+/// Regression test: "Bookings continue. Node 3 is cut off from the majority", of two halves of which neither was one.
+#[test]
+fn a_node_is_cut_off_only_if_a_leader_that_can_be_asked_has_had_its_majority_since() {
+    for is_leader_heard in [true, false] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].health.quorum = Some(false);
+        observer.pass(1);
+
+        for _ in 0..3 {
+            observer.now = observer.now + SECOND;
+            for node in usize::from(!is_leader_heard)..3 {
+                observer.facts[node].record_check(Ok(&observer.nodes[node].health), observer.now, observer.now);
+            }
+            let checks = (0..3).map(|node| Observation::Node(node, observer.facts[node]));
+            observer.monitor.handle(checks, observer.now);
+        }
+        assert_eq!(observer.status().problem(Key::CutOff(2)).is_some(), is_leader_heard);
+    }
 }

@@ -245,3 +245,22 @@ fn a_node_that_is_out_of_service_at_the_next_visit_was_down_for_at_least_the_tim
     let seen_for = |own| History::default().with_browser(own).incidents.last().unwrap().seen_for_ms;
     assert_eq!([seen_for(&all), seen_for(&all[..2])], [Some(20_000), None]);
 }
+
+#[test]
+fn a_node_ceases_to_be_unreachable_when_the_browser_or_a_gateway_finds_it_down() {
+    let open = |fact| Incident { ended: None, ..own(fact, "") };
+    for (shared, seen) in [((Unreachable, 100, NOW), (Down, 120, NOW)), ((Down, 120, NOW), (Unreachable, 100, NOW))] {
+        let all = history(&[&gateway(&[(Watched, 1, NOW), shared])]).with_browser(&[open(seen)]).incidents;
+        assert_eq!(all.iter().map(fact).collect::<Vec<_>>(), [(Down, 120, NOW), (Unreachable, 100, 120)]);
+    }
+}
+
+/// Regression test: when two nodes died, a stop was listed from the time at which the browser had lost its way to all.
+#[test]
+fn a_stop_of_the_browser_is_not_listed_while_others_book_although_the_gateways_miss_one_of_its_nodes() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Down, 120, NOW)])]);
+    for is_refuted in [false, true] {
+        let stop = Incident { subject: words("a b c"), ended: None, is_refuted, ..own((Stopped, 100, NOW), "") };
+        assert_eq!(shared.with_browser(&[stop]).open().any(|one| one.kind == Stopped), !is_refuted);
+    }
+}
