@@ -62,6 +62,8 @@ impl RaftNetworkFactory<TypeConfig> for Network {
             failing: false,
             unanswered_entries: 0,
             unanswered_since: None,
+            confirmed: None,
+            has_gone_back: false,
         }
     }
 }
@@ -79,9 +81,44 @@ pub struct PeerLink {
     unanswered_entries: usize,
     /// When the first of the requests to append was sent that have gone unanswered in a row.
     unanswered_since: Option<Instant>,
+    /// The highest index that the peer has confirmed.
+    confirmed: Option<u64>,
+    /// It has last denied having an entry that it had confirmed.
+    has_gone_back: bool,
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "node {0} has lost entries that it had confirmed, as with an old copy of its data: start it with an empty folder instead"
+)]
+struct GoneBack(NodeId);
+
 impl PeerLink {
+    /// Takes the answer to a request with the entries after the `previous` index, up to the `last`. Raft assumes that a log never
+    /// goes back, and openraft would end the leader for it, so such a peer counts as unreachable.
+    fn check_log(
+        &mut self,
+        answer: &AppendEntriesResponse<NodeId>,
+        previous: Option<u64>,
+        last: Option<u64>,
+    ) -> Result<(), GoneBack> {
+        if matches!(answer, AppendEntriesResponse::Success) {
+            self.confirmed = self.confirmed.max(last.or(previous));
+        }
+
+        let was_known = self.has_gone_back;
+        self.has_gone_back = answer.is_conflict() && previous <= self.confirmed;
+        if !self.has_gone_back {
+            return Ok(());
+        }
+
+        let error = GoneBack(self.target);
+        if !was_known {
+            tracing::error!("{error}");
+        }
+        Err(error)
+    }
+
     async fn send<Req, Resp, E>(&mut self, path: &str, request: &Req, option: &RPCOption) -> Answer<Resp, E>
     where
         Req: Serialize,
@@ -118,10 +155,12 @@ impl RaftNetwork<TypeConfig> for PeerLink {
         let is_unheard = self.unanswered_since.get_or_insert_with(Instant::now).elapsed() >= QUORUM_SILENCE;
 
         let AppendEntriesRequest { vote, prev_log_id, entries, leader_commit } = rpc;
+        let (previous, last) = (prev_log_id.map(|id| id.index), entries.last().map(|entry| entry.log_id.index));
         let request = Append { vote, prev_log_id, entries, leader_commit, is_unheard };
         let answer = self.send("/raft/append", &request, &option).await?;
         self.unanswered_since = None;
         self.unanswered_entries = 0;
+        self.check_log(&answer, previous, last).map_err(|error| RPCError::Unreachable(Unreachable::new(&error)))?;
         Ok(answer)
     }
 

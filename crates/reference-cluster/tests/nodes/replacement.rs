@@ -111,6 +111,39 @@ async fn a_follower_with_an_empty_disk_rejoins_and_the_leader_stays() {
     user.book_any(VEHICLE).await.unwrap();
 }
 
+/// Regression test: the leader of the demo's build panicked.
+#[tokio::test]
+async fn a_follower_with_an_old_copy_of_its_data_is_left_out_until_its_disk_is_emptied() {
+    let site = Site::start(ClusterOptions { election_ms: Some((3_000, 6_000)), ..ClusterOptions::default() }).await;
+    let cluster = &site.cluster;
+    let (leader, node) = (cluster.wait_for_leader().await.unwrap(), follower(cluster).await);
+    let (file, copy) = (site.path(&format!("node-{node}/raft.redb")), site.path("copy"));
+    cluster.kill(node).unwrap();
+    fs::copy(&file, &copy).unwrap();
+    cluster.restart(node).await.unwrap();
+
+    let user = login(cluster, leader, "user").await;
+    let book_everywhere = async || {
+        user.book_any(VEHICLE).await.unwrap();
+        let applied = health(&cluster.url(leader)).await["lastApplied"].as_u64().unwrap();
+        cluster.wait_applied(node, applied).await.unwrap();
+    };
+    book_everywhere().await;
+    let term = cluster.health(leader).await.unwrap().term;
+
+    cluster.kill(node).unwrap();
+    fs::copy(&copy, &file).unwrap();
+    cluster.restart(node).await.unwrap();
+    let log = || fs::read_to_string(site.path(&format!("node-{leader}/node.log"))).unwrap();
+    until("the leader to name the cause", async || log().contains("start it with an empty folder")).await;
+    user.book_any(VEHICLE).await.unwrap();
+    assert_eq!(health(&cluster.url(node)).await["quorum"], false);
+
+    cluster.replace_disk(node).await.unwrap();
+    book_everywhere().await;
+    assert_eq!(cluster.health(leader).await.unwrap().term, term);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn no_booking_is_lost_or_made_twice_while_all_three_machines_are_replaced() {
     let cluster = cluster_with(ClusterOptions { snapshot_every: Some(10), ..ClusterOptions::default() }).await;
