@@ -37,8 +37,8 @@ texts! {
         cut_off = "coupé de la majorité", "cut off from the majority";
         why_needed = "sans lui, la majorité n’est pas assurée", "a majority is not certain without it";
         why_last_resort =
-            "des voyageurs s’y rabattent, car d’autres nœuds échouent",
-            "travellers fall back on it, because other nodes fail them";
+            "des voyageurs s’y rabattent, car les autres nœuds ne les servent pas",
+            "travellers fall back on it, because the other nodes do not serve them";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",

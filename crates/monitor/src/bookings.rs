@@ -100,7 +100,7 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
-    /// The nodes that have lately served what another has failed. A page hears only of those that are out of service.
+    /// The nodes that have lately served travellers in place of others. A page hears only of those that are out of service.
     pub stand_ins: BTreeSet<usize>,
 }
 

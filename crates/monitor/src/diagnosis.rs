@@ -78,7 +78,8 @@ impl<'a> Diagnosis<'a> {
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.peers.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
-        let leader = diagnosis.leader().filter(|leader| nodes[leader.node].contact() != Contact::Lost);
+        let can_be_asked = |node: &Evidence| node.contact() != Contact::Lost && !node.is_hidden_by_limiter();
+        let leader = diagnosis.leader().filter(|leader| can_be_asked(&nodes[leader.node]));
         diagnosis.leader_heard_at = leader.map(|leader| diagnosis.peers.claims[leader.node].at);
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =

@@ -106,7 +106,7 @@ impl Status {
             return Err(Obstacle::Learner);
         }
 
-        let may_fail = self.may_fail().ok_or(Obstacle::Unchecked)?;
+        self.may_fail().ok_or(Obstacle::Unchecked)?;
         if self.network.is_apart(node) || self.problem(Key::CutOff(node)).is_some() {
             return Err(Obstacle::Apart);
         }
@@ -118,7 +118,7 @@ impl Status {
         if has_lasting_cut || self.network.cuts.iter().any(|cut| cut.from == node || cut.to == node) {
             return Err(Obstacle::Cut);
         }
-        if may_fail == 0 {
+        if self.tolerance(&[]).unwrap_or(0) == 0 {
             return Err(Obstacle::AtRisk);
         }
 

@@ -372,6 +372,7 @@ impl Monitor {
         let maintenance = evidence.maintenance();
         let is_learner = evidence.facts().is_some_and(|facts| facts.is_learner);
         let is_out = maintenance == Some(Maintenance::OutOfService);
+        let runs = diagnosis.is_running(node) || tracks.is_unreachable();
 
         let found = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem());
         let (problems, excused): (Vec<_>, Vec<_>) =
@@ -403,7 +404,7 @@ impl Monitor {
             problems,
             excused,
             maintenance,
-            is_last_resort: is_out && self.tracks.experience.stand_ins.contains(&node),
+            is_last_resort: is_out && runs && self.tracks.experience.stand_ins.contains(&node),
             is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),
@@ -419,7 +420,7 @@ impl Monitor {
             is_followed: diagnosis.peers.is_followed(node),
             reports_quorum: evidence.claim(node).quorum.is_some(),
             is_member: diagnosis.is_member(node),
-            runs: diagnosis.is_running(node) || tracks.is_unreachable(),
+            runs,
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
             undecided,
             is_dependable: diagnosis.is_member(node)

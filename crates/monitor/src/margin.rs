@@ -21,7 +21,7 @@ impl Status {
         if !self.is_checked() || self.are_bookings_in_doubt() {
             return None;
         }
-        Some(self.tolerance(&[]).unwrap_or(0))
+        Some(self.spares(&[]).unwrap_or(0))
     }
 
     /// Returns how many more nodes may fail once `node` is stopped; `None` if bookings may need it.
@@ -31,7 +31,7 @@ impl Status {
             _ => address,
         };
         let addresses: Vec<usize> = (0..self.nodes.len()).filter(|other| machine(*other) == machine(node)).collect();
-        self.tolerance(&addresses)
+        self.spares(&addresses)
     }
 
     /// Returns what remains after `node` is stopped; `None` while this is unknown, or bookings have stopped anyway.
@@ -81,19 +81,26 @@ impl Status {
         self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
     }
 
-    /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
-    /// log, and then votes for no other. And whatever the majority, travellers need a node that they fall back on.
-    pub(crate) fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
+    /// Whatever the majority, travellers need a node that they fall back on.
+    fn spares(&self, stopped: &[usize]) -> Option<usize> {
         let last_resorts = self.nodes_where(|node| node.is_last_resort);
-        if self.bookings == Bookings::No || self.stops_recur || last_resorts.iter().any(|node| stopped.contains(node)) {
+        if last_resorts.iter().any(|node| stopped.contains(node)) {
+            return None;
+        }
+        self.tolerance(stopped).map(|spares| if last_resorts.is_empty() { spares } else { 0 })
+    }
+
+    /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
+    /// log, and then votes for no other.
+    pub(crate) fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
+        if self.bookings == Bookings::No || self.stops_recur {
             return None;
         }
 
         let remains = |node: usize| self.nodes[node].is_dependable && !stopped.contains(&node);
         let voters = (0..self.nodes.len()).filter(|node| remains(*node)).count();
         let most_cuts = self.cuts_among(remains).into_values().max().unwrap_or(0);
-        let spare = voters.checked_sub(majority(self.size) + self.counted_twice() + most_cuts)?;
-        Some(if last_resorts.is_empty() { spare } else { 0 })
+        voters.checked_sub(majority(self.size) + self.counted_twice() + most_cuts)
     }
 
     /// Returns how many cut links each of these nodes has to the others, if it has any.

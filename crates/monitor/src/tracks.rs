@@ -6,7 +6,7 @@ use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{MOST_ASKED, RECURS_FROM};
+use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded};
@@ -109,7 +109,8 @@ impl Tracks {
             tracks.cut_off.backdate(Some(since));
         } else {
             // A late answer may date from an election, and an old word of the leader from before it has lost its own majority.
-            let age = evidence.latency().max(diagnosis.leader_heard_at.map(|at| now.since(at))).unwrap_or_default();
+            let of_leader = diagnosis.leader_heard_at.map(|at| now.since(at).min(ANSWERS_WITHIN));
+            let age = evidence.latency().max(of_leader).unwrap_or_default();
             tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
         }
         let failing_calls = seen(&tracks.failing_calls, failing_calls);
@@ -239,7 +240,8 @@ impl Tracks {
         if on_record.is_unreachable {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: true }));
         }
-        if is_way_at_fault || on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
+        let serves_others = is_way_at_fault && !on_record.is_unreported;
+        if serves_others || on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: false }));
         }
 

@@ -213,7 +213,8 @@ impl History {
                 // Only the page misses these nodes, or its gateway too, which has heard of bookings at one that reaches them.
                 Kind::Stopped => {
                     let is_reached = |node| self.in_sight.contains(node) || self.reached_elsewhere.contains(node);
-                    own.is_refuted || (!own.subject.is_empty() && own.subject.iter().all(is_reached))
+                    let is_left_to_gateways = own.is_refuted && self.unheard_since.is_none();
+                    is_left_to_gateways || (!own.subject.is_empty() && own.subject.iter().all(is_reached))
                 }
                 _ => false,
             };

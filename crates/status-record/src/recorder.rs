@@ -364,7 +364,8 @@ impl Open {
             known.subject = new.subject;
         }
         known.clock = new.clock;
-        known.is_refuted = new.is_refuted;
+        // A stop in which others have booked has the wrong beginning, whatever follows.
+        known.is_refuted = new.is_refuted || (known.kind == Kind::Stopped && known.is_refuted);
         match known.kind {
             Kind::Unreachable | Kind::FailingCalls => known.is_probed &= new.is_probed,
             Kind::Maintenance => known.is_probed = new.is_probed,

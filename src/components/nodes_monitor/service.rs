@@ -23,7 +23,7 @@ pub(super) struct Evidence {
     /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
     pub may_be_forgotten: bool,
     pub can_be_spared: bool,
-    /// It still serves travellers whom other nodes fail.
+    /// It still serves travellers whom no other node does.
     pub is_last_resort: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,

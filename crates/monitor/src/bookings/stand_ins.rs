@@ -55,7 +55,7 @@ impl StandIns {
         }
     }
 
-    /// Returns the nodes that have lately served what another node has failed.
+    /// Returns the nodes that have lately served travellers in place of others.
     pub fn nodes(&self, failed: &FailedReads, now: Timestamp) -> BTreeSet<usize> {
         let mut lately = Vec::from_iter(self.in_place_of_others.iter().map(|(node, at)| (*node, *at)));
         for (step, (node, at)) in &self.reads {

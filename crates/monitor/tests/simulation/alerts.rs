@@ -271,7 +271,7 @@ fn the_loss_of_a_node_and_the_stop_that_it_causes_share_an_alert() {
 
 /// Regression test: "Bookings have been stopped for 20 s" stood beside "Last booking: 8 s ago".
 #[test]
-fn a_booking_ends_a_stop_however_soon_the_next_one_begins() {
+fn a_booking_ends_the_stop_of_a_gateway_however_soon_the_next_one_begins() {
     for (sent_ago, is_over) in [(0, true), (15, false)] {
         let mut observer = Observer::settled();
         observer.nodes.iter_mut().for_each(|node| node.health.quorum = Some(false));

@@ -377,16 +377,16 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
 
 /// Regression test: all rows said "down" beside "Others have booked since".
 #[test]
-fn the_nodes_that_the_gateways_do_not_miss_are_only_unreachable_as_soon_as_others_have_booked() {
+fn the_nodes_that_the_gateways_reach_are_only_unreachable_as_soon_as_others_have_booked() {
     let mut observer = Observer::settled();
     observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
     observer.pass(4);
     let booked = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
-    let record = [Observation::Recorded(Some(recorded(&[Key::Absent(2)]))), Observation::Bookings(booked)];
-    observer.monitor.handle(record, observer.now);
+    let on_record = Recorded { unreported: [1, 2].into(), ..recorded(&[Key::Absent(2)]) };
+    observer.monitor.handle([Observation::Recorded(Some(on_record)), Observation::Bookings(booked)], observer.now);
 
     let is_unreachable = |node: usize| observer.status().nodes[node].problems[0].fault.is_unreachable();
-    assert_eq!([0, 1, 2].map(is_unreachable), [true, true, false]);
+    assert_eq!([0, 1, 2].map(is_unreachable), [true, false, false]);
 }
 
 #[test]

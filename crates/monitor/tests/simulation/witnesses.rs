@@ -335,13 +335,13 @@ fn a_short_stop_that_a_node_has_witnessed_is_recorded_although_that_node_is_lost
 
 /// Regression test: "Bookings continue. Node 3 is cut off from the majority", of two halves of which neither was one.
 #[test]
-fn a_node_is_cut_off_only_if_a_leader_that_can_be_asked_has_had_its_majority_since() {
-    for is_leader_heard in [true, false] {
+fn that_a_node_is_cut_off_waits_a_while_for_the_leader_to_say_that_it_still_has_its_majority() {
+    for (is_leader_heard, seconds, is_cut_off) in [(true, 3, true), (false, 11, false), (false, 12, true)] {
         let mut observer = Observer::settled();
         observer.nodes[2].health.quorum = Some(false);
         observer.pass(1);
 
-        for _ in 0..3 {
+        for _ in 0..seconds {
             observer.now = observer.now + SECOND;
             for node in usize::from(!is_leader_heard)..3 {
                 observer.facts[node].record_check(Ok(&observer.nodes[node].health), observer.now, observer.now);
@@ -349,6 +349,6 @@ fn a_node_is_cut_off_only_if_a_leader_that_can_be_asked_has_had_its_majority_sin
             let checks = (0..3).map(|node| Observation::Node(node, observer.facts[node]));
             observer.monitor.handle(checks, observer.now);
         }
-        assert_eq!(observer.status().problem(Key::CutOff(2)).is_some(), is_leader_heard);
+        assert_eq!(observer.status().problem(Key::CutOff(2)).is_some(), is_cut_off);
     }
 }
