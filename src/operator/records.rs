@@ -187,6 +187,9 @@ impl Record {
             api.client().probe_gateway(&self.origin);
         }
         self.take(answer, api.now().since(asked), asked_ms..=browser_ms(api));
+        if self.current().is_some() && location().origin().is_ok_and(|own| own == self.origin) {
+            api.client().site_responded();
+        }
     }
 
     /// Takes the answer to a request that `took` some time, `during` which the browser's clock showed these times.

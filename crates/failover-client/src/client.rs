@@ -155,6 +155,12 @@ impl Client {
         self.0.driver.gateways().probe_origin(origin);
     }
 
+    /// Tells the client that the site has responded to another request. It would take up to 10 s to find the network back by itself.
+    #[doc(hidden)]
+    pub fn site_responded(&self) {
+        self.0.driver.command(failover::Failover::site_responded);
+    }
+
     /// Returns when a gateway last responded as itself, and not a proxy in its place.
     #[doc(hidden)]
     pub fn gateway_sighted_at(&self) -> Option<failover::Timestamp> {

@@ -148,6 +148,15 @@ impl Failover {
         self.end_local_fault(now);
     }
 
+    /// Ends a confirmed local fault, because the site has responded to a request of the application itself.
+    #[doc(hidden)]
+    pub fn site_responded(&mut self, now: Timestamp) {
+        if self.local_fault.is_confirmed() {
+            self.clear_local_fault(now);
+            self.finish_event(now);
+        }
+    }
+
     /// Fetches a small resource from the page's own origin, unless such a fetch is in flight. A slow link excuses
     /// a wait from `silent_since` on.
     pub(crate) fn start_control(&mut self, silent_since: Timestamp, now: Timestamp) {

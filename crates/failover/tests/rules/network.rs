@@ -26,6 +26,18 @@ fn when_nothing_is_reached_it_is_the_persons_network_and_no_node_is_blamed() {
 }
 
 #[test]
+fn a_response_to_another_request_of_the_application_shows_that_the_network_is_back() {
+    let mut world = World::healthy(3);
+    unplug(&mut world);
+    world.run(CallSpec::READ);
+    world.advance(30_000);
+    assert!(world.snapshot().local_fault.is_some());
+
+    world.core.site_responded(world.now);
+    assert!(world.snapshot().local_fault.is_none());
+}
+
+#[test]
 fn while_the_network_is_down_a_request_costs_one_attempt_and_the_nodes_are_left_alone() {
     let mut world = World::healthy(3);
     unplug(&mut world);
