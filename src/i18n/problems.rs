@@ -68,6 +68,9 @@ texts! {
         learning: Counted<1> =
             Counted { one: t("{0} ne vote pas encore"), many: t("{0} ne votent pas encore") },
             Counted { one: t("{0} does not vote yet"), many: t("{0} do not vote yet") };
+        relied_on: Counted<1> =
+            Counted { one: t("{0} est le seul à servir les voyageurs d’une passerelle"), many: t("{0} sont les seuls à servir les voyageurs d’une passerelle") },
+            Counted { one: t("{0} alone serves the travellers of a gateway"), many: t("{0} alone serve the travellers of a gateway") };
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

@@ -47,10 +47,10 @@ impl Severity {
         });
         let is_in_doubt =
             status.may_have_cut() || status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
-        let recurring = status.stops_recur.then_some(Self::Degraded);
+        let fragile = (status.stops_recur || !status.relied_on().is_empty()).then_some(Self::Degraded);
         problems
             .chain(nodes)
-            .chain(recurring)
+            .chain(fragile)
             .chain(is_in_doubt.then_some(Self::Checking))
             .min()
             .unwrap_or(Self::Checking)

@@ -100,11 +100,19 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
-    /// The nodes that have lately served travellers in place of others. A page hears only of those that are out of service.
+    /// The nodes that have lately served what another has failed, which only a gateway can say. Travellers need one that is out of
+    /// service, because they ask it last.
     pub stand_ins: BTreeSet<usize>,
+    /// The nodes that they need in any case.
+    pub last_resorts: BTreeSet<usize>,
 }
 
 impl Experience {
+    /// Returns whether travellers need a node, whatever the majority.
+    pub(crate) fn needs(&self, node: usize, is_out_of_service: bool) -> bool {
+        self.last_resorts.contains(&node) || (is_out_of_service && self.stand_ins.contains(&node))
+    }
+
     /// Returns when a booking last succeeded, if that says something about the present.
     pub(crate) fn telling_success(&self) -> Option<Timestamp> {
         self.succeeded_at.filter(|_| !self.is_success_outdated)
@@ -180,6 +188,7 @@ impl Ledger {
     /// Takes the attempts that have ended since the last call, each with its node.
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);
+        self.stand_ins.review(status, now);
 
         let with = |outcome| attempts.iter().filter(move |(_, attempt)| attempt.outcome == outcome);
         for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome.is_failure()) {
@@ -193,7 +202,7 @@ impl Ledger {
         }
         for (node, attempt) in with(Outcome::Succeeded) {
             self.note_sent_here(attempt.began);
-            self.stand_ins.note_served(*node, status, now);
+            self.stand_ins.note_booking(*node, status, now);
             self.succeed(*node, attempt.booking, now);
         }
     }
@@ -289,7 +298,7 @@ impl Ledger {
     /// Holds the `failures` of a booking against their nodes. It was sound, because another `node` has served it.
     fn contrast(&mut self, failures: &[Unserved], node: usize) {
         for failed in failures {
-            self.stand_ins.note_booking(node, failed);
+            self.stand_ins.note_failure(node, failed);
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.attempt.began);
             // An attempt that was lost to an outage may end long after that.
@@ -363,6 +372,7 @@ impl Ledger {
             unstable_nodes,
             once_blamed: BTreeSet::new(),
             stand_ins: self.stand_ins.nodes(&self.reads, now),
+            last_resorts: self.stand_ins.alone(),
         }
     }
 

@@ -3,6 +3,7 @@
 mod claim;
 mod copies;
 mod dispute;
+mod dropouts;
 mod lone_failures;
 #[cfg(test)]
 mod tests;
@@ -17,6 +18,7 @@ pub use claim::Claim;
 use copies::Copies;
 use dispute::Dispute;
 pub use dispute::Elsewhere;
+use dropouts::Dropouts;
 use lone_failures::{CheckFailure, LoneFailures};
 
 #[derive(Clone, Debug, Default)]
@@ -28,10 +30,7 @@ pub struct Evidence {
     contact: Contact,
     /// When the node began or ceased to answer.
     contact_since: Timestamp,
-    /// How often it has ceased to answer for a moment, without its peers missing it.
-    dropouts: Relapses,
-    /// When the present one began. A request that the node serves ends it.
-    dropped_out: Option<Timestamp>,
+    dropouts: Dropouts,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
     /// Its peers miss it, while something else answers at its address.
@@ -167,7 +166,7 @@ impl Evidence {
             has_ever_served,
             is_impersonated,
             was_foreign,
-            dropouts,
+            dropouts: dropouts.interrupted(),
             errors,
             are_errors_shared,
             valid_from: now,
@@ -177,7 +176,7 @@ impl Evidence {
     }
 
     pub fn forget_relapses(&mut self) {
-        self.dropouts = Relapses::NONE;
+        self.dropouts.relapses = Relapses::NONE;
         self.errors = Relapses::NONE;
     }
 
@@ -203,7 +202,7 @@ impl Evidence {
     /// is down `on_record` too.
     pub fn review_contact(&mut self, on_record: OnRecord, now: Timestamp) {
         self.on_record = on_record;
-        self.dropouts.review(now);
+        self.dropouts.relapses.review(now);
         self.errors.review(now);
         self.lone_failures.review(now);
 
@@ -211,13 +210,15 @@ impl Evidence {
             Contact::Doubtful if on_record.is_down && self.was_unserved() => Contact::Lost,
             contact => contact,
         };
-        if self.is_passing_dropout(contact, now) {
+        self.dropouts.follow(contact, self.served_at(), now);
+        if self.dropouts.is_passing(now) {
             contact = Contact::Irregular;
         }
 
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
-            self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
+            let has_failed = |facts: &NodeFacts| !contact.answers() && !(self.is_impersonated && facts.has_passed());
+            self.silent_since = self.facts.filter(has_failed).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
 
@@ -230,21 +231,12 @@ impl Evidence {
         };
     }
 
-    /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
-    fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
-        // A 4xx in place of a report counts only if the checks get through. A proxy may have sent it for a dead node.
+    /// Returns when it last served a request itself. A 4xx in place of a report counts only if the checks get through, because a proxy
+    /// may have sent it for a dead node.
+    fn served_at(&self) -> Option<Timestamp> {
         let is_telling =
             self.report.is_some() || !(self.is_refused() || self.is_hidden_by_limiter() || self.is_impersonated);
-        let served_at = self.served.filter(|_| is_telling).map(|(at, _)| at);
-        let ended = self.dropped_out.take_if(|began| found.answers() || served_at > Some(*began));
-        if let Some(began) = ended.filter(|began| now.since(*began) < ANSWERS_WITHIN) {
-            self.dropouts.begin(began, now);
-        }
-
-        if !found.answers() && found != Contact::Unchecked {
-            self.dropped_out.get_or_insert(now);
-        }
-        self.dropouts.recurs() && self.dropped_out.is_some_and(|began| now.since(began) < ANSWERS_WITHIN)
+        self.served.filter(|_| is_telling).map(|(at, _)| at)
     }
 
     fn find_contact(&self, now: Timestamp) -> Contact {
@@ -333,6 +325,11 @@ impl Evidence {
             return self.on_record.failure;
         }
 
+        // Its peers miss it, and nothing has answered in its place since. So it may be frozen.
+        if self.is_impersonated && self.facts?.reported_at < Some(self.contact_since) {
+            return Some(FailureReason::Silent);
+        }
+
         let of_check = self.facts?.check.and_then(|check| check.result.err());
         of_check.or(self.facts?.reason.filter(|_| self.contact == Contact::Lost))
     }
@@ -355,20 +352,25 @@ impl Evidence {
     /// Returns when the node may last have died or started, so that earlier tests by its peers say nothing. One that keeps
     /// dropping out while they reach it has done neither.
     pub fn tests_count_from(&self) -> Timestamp {
-        self.dropouts.recurs_since().unwrap_or(self.contact_since)
+        self.dropouts.relapses.recurs_since().unwrap_or(self.contact_since)
     }
 
     pub fn keeps_dropping_out(&self) -> bool {
-        self.dropouts.recurs()
+        self.dropouts.relapses.recurs()
     }
 
     pub fn has_dropped_out(&self) -> bool {
-        self.dropped_out.is_some()
+        self.dropouts.is_present()
+    }
+
+    /// Records that all other nodes are silent too.
+    pub fn share_dropout(&mut self) {
+        self.dropouts.share();
     }
 
     /// Records that its peers have missed it, so it has not merely dropped out.
     pub fn forget_dropouts(&mut self) {
-        self.dropouts = Relapses::NONE;
+        self.dropouts.relapses = Relapses::NONE;
     }
 
     /// Returns when the node fell silent, if that was a moment ago.

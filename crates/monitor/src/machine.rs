@@ -145,6 +145,12 @@ impl Monitor {
             }
         }
 
+        // A node that is silent together with all others has not merely dropped out, and is no witness against those that are lost.
+        let is_any_lost = self.evidence.iter().any(|node| node.contact() == Contact::Lost);
+        if is_any_lost && self.evidence.iter().all(Evidence::has_dropped_out) {
+            self.evidence.iter_mut().for_each(Evidence::share_dropout);
+        }
+
         // A node that has been lost all along is no contrast to the others, and the errors of one in maintenance are not counted.
         let has_errors = |node: &Evidence| node.errors().occurrences() > 0;
         let is_any_spared =
@@ -341,6 +347,7 @@ impl Monitor {
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
+            || !self.tracks.experience.last_resorts.is_empty()
             || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;
@@ -404,7 +411,7 @@ impl Monitor {
             problems,
             excused,
             maintenance,
-            is_last_resort: is_out && runs && self.tracks.experience.stand_ins.contains(&node),
+            is_last_resort: runs && self.tracks.experience.needs(node, is_out),
             is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),

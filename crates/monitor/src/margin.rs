@@ -81,6 +81,12 @@ impl Status {
         self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
     }
 
+    /// Returns the nodes in service that travellers fall back on, if nothing else takes the margin away.
+    pub fn relied_on(&self) -> Vec<usize> {
+        let last_resorts = self.nodes_where(|node| node.is_last_resort && node.maintenance.is_none());
+        if last_resorts.is_empty() || self.tolerance(&[]) > Some(0) { last_resorts } else { Vec::new() }
+    }
+
     /// Whatever the majority, travellers need a node that they fall back on.
     fn spares(&self, stopped: &[usize]) -> Option<usize> {
         let last_resorts = self.nodes_where(|node| node.is_last_resort);

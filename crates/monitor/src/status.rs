@@ -73,7 +73,7 @@ pub struct NodeStatus {
     /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
     pub excused: Vec<Problem>,
     pub maintenance: Option<Maintenance>,
-    /// It is out of service, and has lately served travellers whom no other node has.
+    /// It has lately served travellers whom no other node has, at their gateway or because it is out of service.
     pub is_last_resort: bool,
     /// It receives the log, but does not vote yet.
     pub is_learner: bool,

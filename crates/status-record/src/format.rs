@@ -40,7 +40,7 @@ pub struct Page {
     /// It has just turned a visitor away for lack of connections. Earlier versions do not say.
     #[serde(default)]
     pub is_full: bool,
-    /// The nodes that are out of service, and still serve travellers whom other nodes fail. Earlier versions do not say.
+    /// The nodes that travellers fall back on. Earlier versions do not say.
     #[serde(default)]
     pub last_resorts: Vec<usize>,
     /// When a booking last succeeded through this gateway.

@@ -23,7 +23,7 @@ pub struct History {
     pub reached_elsewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
-    /// The nodes that are out of service, and that travellers fall back on now.
+    /// The nodes that travellers fall back on now.
     pub last_resorts: BTreeSet<String>,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
@@ -213,8 +213,7 @@ impl History {
                 // Only the page misses these nodes, or its gateway too, which has heard of bookings at one that reaches them.
                 Kind::Stopped => {
                     let is_reached = |node| self.in_sight.contains(node) || self.reached_elsewhere.contains(node);
-                    let is_left_to_gateways = own.is_refuted && self.unheard_since.is_none();
-                    is_left_to_gateways || (!own.subject.is_empty() && own.subject.iter().all(is_reached))
+                    own.is_refuted || (!own.subject.is_empty() && own.subject.iter().all(is_reached))
                 }
                 _ => false,
             };

@@ -45,7 +45,7 @@ impl History {
         }
 
         experience.once_blamed.extend(self.undecided_blames(now_ms).flat_map(|one| positions.of_subject(one)));
-        experience.stand_ins.extend((0..keys.len()).filter(|node| self.last_resorts.contains(&keys[*node])));
+        experience.last_resorts.extend((0..keys.len()).filter(|node| self.last_resorts.contains(&keys[*node])));
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);

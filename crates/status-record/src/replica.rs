@@ -164,7 +164,7 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
-    /// Returns the machines that are out of service, and that travellers fall back on now.
+    /// Returns the machines that travellers fall back on now.
     pub(crate) fn last_resorts(&self, machines: &Machines<'_>) -> Vec<String> {
         let Some(page) = self.current_page() else { return Vec::new() };
         let nodes = self.nodes(machines);

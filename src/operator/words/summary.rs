@@ -155,6 +155,7 @@ fn statements(status: &Status) -> Vec<String> {
         (texts().irregular, otherwise_well(&[Contact::Doubtful, Contact::Irregular])),
         (texts().coming_back, otherwise_well(&[Contact::Returning])),
         (problems().learning, status.nodes_where(|node| node.is_learner && node.is_healthy())),
+        (problems().relied_on, status.relied_on()),
         (planned().is_out, status.nodes_where(|node| node.maintenance.is_some())),
     ];
 

@@ -67,3 +67,21 @@ fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_request_goes_unanswe
     time_out(&mut evidence, 14);
     assert_eq!(evidence.contact(), Contact::Lost);
 }
+
+/// Regression test: a frozen node of an older backend was to be started, and had been down since it became healthy.
+#[test]
+fn a_node_that_only_its_peers_miss_may_be_frozen_until_something_answers_in_its_place() {
+    let second = |second: u64| Timestamp::from_millis(second * 1_000);
+    let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+    let mut review = |checked_at, at, is_missed| {
+        facts.record_check(Ok(&failover::HealthReport::default()), second(checked_at), second(checked_at));
+        evidence.learn(facts);
+        evidence.review_peers(Some(is_missed));
+        evidence.review_contact(OnRecord::default(), second(at));
+        (evidence.contact(), evidence.failure(), evidence.fell_silent(second(at)))
+    };
+
+    review(1, 1, false);
+    assert_eq!(review(5, 8, true), (Contact::Lost, Some(FailureReason::Silent), None));
+    assert_eq!(review(9, 9, true), (Contact::Lost, None, None));
+}

@@ -269,3 +269,20 @@ fn the_pauses_of_the_gateway_that_sees_the_seats_fail_are_no_relapses() {
     let is_any_unstable = page.status().problems.iter().any(|problem| matches!(problem.key, Key::Unstable(_)));
     assert_eq!((page.status().bookings, page.status().stops_recur, is_any_unstable), (Bookings::No, false, false));
 }
+
+/// Regression test: "One may fail", and its death ended all bookings.
+#[test]
+fn the_only_node_that_the_gateway_of_the_travellers_reaches_is_no_spare_until_it_reaches_another() {
+    let mut page = night_with(&[Some(HiddenFrom(1)), Some(HiddenFrom(1)), None]);
+    page.pass(30);
+    assert_eq!(page.status().may_fail(), Some(1), "nobody uses that gateway");
+
+    for second in 0..15 {
+        visit(&mut page, second, false);
+    }
+    assert_eq!((page.status().may_fail(), page.status().relied_on()), (Some(0), vec![2]));
+
+    page.cluster.defects.pop();
+    page.pass(5);
+    assert_eq!(page.status().may_fail(), Some(1));
+}

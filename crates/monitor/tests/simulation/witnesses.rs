@@ -4,7 +4,7 @@ use failover::{Duration, HealthReport, Timestamp};
 use monitor::{Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Recorded, Remedy, Reply};
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
-use crate::observer::Observer;
+use crate::observer::{Observer, REFUSED};
 use crate::page::{Page, SECOND};
 
 fn check(facts: &mut NodeFacts, node: usize, health: &HealthReport, now: Timestamp) -> Observation {
@@ -351,4 +351,20 @@ fn that_a_node_is_cut_off_waits_a_while_for_the_leader_to_say_that_it_still_has_
         }
         assert_eq!(observer.status().problem(Key::CutOff(2)).is_some(), is_cut_off);
     }
+}
+
+/// Regression test: "1 of 3 nodes answers. Start nodes 1 and 2", while the gateway had lost its way to all.
+#[test]
+fn a_node_that_keeps_dropping_out_is_no_witness_when_the_others_are_silent_too() {
+    let mut observer = Observer::settled();
+    for _ in 0..4 {
+        observer.nodes[0].failure = REFUSED;
+        observer.pass(2);
+        observer.nodes[0].failure = None;
+        observer.pass(5);
+    }
+
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    observer.pass(3);
+    assert_eq!((observer.status().answering(), observer.remedies()), (0, vec![(Remedy::Unknown, vec![])]));
 }
