@@ -38,6 +38,7 @@ impl Stop<'_> {
         let by_checks = self.by_checks();
         let disproved_at = self.disproved_at();
         let is_off_record = self.tracks.by_gateways.is_some() && !self.tracks.is_recorded(Key::Stopped);
+        // A stop may be dated from a little before the last booking.
         let began = self.tracks.stopped.problem().map(|stop| stop.since);
         let has_booked_since = began.is_some_and(|at| self.tracks.experience.sent_at > Some(at + LOSS_SHOWS_WITHIN));
         Judgement {

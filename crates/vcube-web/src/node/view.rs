@@ -86,6 +86,14 @@ mod tests {
         assert_eq!(has_failed, [true, false]);
     }
 
+    #[test]
+    fn a_pause_of_the_gateway_is_no_part_of_the_time_of_a_node() {
+        let mut pauses = Pauses::default();
+        pauses.note(second(6)..second(9));
+        let observation = View { answer: None, asked: second(5), answered: second(9) }.observation(0, &[], &pauses);
+        assert!(matches!(observation, Observation::Asked { took, .. } if took.as_secs() == 1));
+    }
+
     /// Regression test: a late report showed that a node had been reached after its death.
     #[test]
     fn the_age_of_a_test_counts_from_the_request() {
