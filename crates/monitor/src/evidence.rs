@@ -281,6 +281,9 @@ impl Evidence {
     /// except at a node whose checks have just been misleading: there it counts until the next one fails.
     fn serves_despite_checks(&self, facts: &NodeFacts, now: Timestamp) -> bool {
         let Some((served_at, took)) = self.served else { return false };
+        if self.contact == Contact::Lost && served_at < self.contact_since {
+            return false;
+        }
 
         let has_just_served = match facts.state {
             NodeState::Suspect => served_at > facts.since,

@@ -85,3 +85,22 @@ fn a_node_that_only_its_peers_miss_may_be_frozen_until_something_answers_in_its_
     assert_eq!(review(5, 8, true), (Contact::Lost, Some(FailureReason::Silent), None));
     assert_eq!(review(9, 9, true), (Contact::Lost, None, None));
 }
+
+/// Regression test: it was back for 3 s when its check timed out, and so became "unstable".
+#[test]
+fn a_node_that_its_peers_miss_is_not_brought_back_by_a_late_answer_from_before() {
+    let second = |second: u64| Timestamp::from_millis(second * 1_000);
+    let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+    facts.record_check(Ok(&failover::HealthReport::default()), second(1), second(1));
+    evidence.hear(Reply::Unsupported, SLOW_FROM, true, second(1));
+
+    for (at, is_missed) in [(1, false), (4, true), (7, true)] {
+        if at == 7 {
+            facts.record_check(Err(FailureReason::TimedOut), second(5), second(7));
+        }
+        evidence.learn(facts);
+        evidence.review_peers(Some(is_missed));
+        evidence.review_contact(OnRecord::default(), second(at));
+        assert_eq!(evidence.contact() == Contact::Lost, is_missed, "at {at} s");
+    }
+}
