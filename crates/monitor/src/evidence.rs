@@ -217,8 +217,8 @@ impl Evidence {
 
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
-            let has_failed = |facts: &NodeFacts| !contact.answers() && !(self.is_impersonated && facts.has_passed());
-            self.silent_since = self.facts.filter(has_failed).map(|facts| facts.since.max(self.valid_from));
+            let of_failure = self.facts.filter(|_| !contact.answers() && !self.is_impersonated);
+            self.silent_since = of_failure.map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
 
