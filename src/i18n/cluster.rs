@@ -188,6 +188,9 @@ texts! {
         stop_leaves_none =
             "Sans lui, le quorum peut être perdu, ce qui arrête les réservations.",
             "Without it, the quorum may be lost, which stops bookings.";
+        stop_leaves_unserved =
+            "Ne l’arrêtez pas\u{a0}: des voyageurs s’y rabattent, car les autres nœuds ne les servent pas.",
+            "Do not stop it: travellers fall back on it, because the other nodes do not serve them.";
         stop_changes_nothing =
             "Il ne compte pas dans le quorum en ce moment\u{a0}: son arrêt ne change rien.",
             "It does not count towards the quorum right now: stopping it changes nothing.";

@@ -10,6 +10,8 @@ pub enum Remainder {
     /// The majority remains, and this many further nodes may fail.
     Majority(usize),
     NoMajority,
+    /// The majority remains, but travellers fall back on this node.
+    TravellersUnserved,
     /// The node does not count towards the majority now, so stopping it has no effect.
     Unchanged,
 }
@@ -26,12 +28,16 @@ impl Status {
 
     /// Returns how many more nodes may fail once `node` is stopped; `None` if bookings may need it.
     pub fn without(&self, node: usize) -> Option<usize> {
+        self.spares(&self.addresses_of(node))
+    }
+
+    /// Returns the entries of the list that lead to the same machine.
+    fn addresses_of(&self, node: usize) -> Vec<usize> {
         let machine = |address: usize| match self.problem(Key::Misconfigured(address)) {
             Some(Problem { fault: Fault::SameAs(first), .. }) => *first,
             _ => address,
         };
-        let addresses: Vec<usize> = (0..self.nodes.len()).filter(|other| machine(*other) == machine(node)).collect();
-        self.spares(&addresses)
+        (0..self.nodes.len()).filter(|other| machine(*other) == machine(node)).collect()
     }
 
     /// Returns what remains after `node` is stopped; `None` while this is unknown, or bookings have stopped anyway.
@@ -43,6 +49,7 @@ impl Status {
         Some(match self.without(node) {
             Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
             Some(left) => Remainder::Majority(left),
+            None if self.tolerance(&self.addresses_of(node)).is_some() => Remainder::TravellersUnserved,
             // A node that is merely silent may still vote.
             None if self.problem(Key::CutOff(node)).is_some() => Remainder::Unchanged,
             None => Remainder::NoMajority,
