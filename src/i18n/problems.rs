@@ -71,6 +71,9 @@ texts! {
         relied_on: Counted<1> =
             Counted { one: t("{0} est le seul à servir les voyageurs d’une passerelle"), many: t("{0} sont les seuls à servir les voyageurs d’une passerelle") },
             Counted { one: t("{0} alone serves the travellers of a gateway"), many: t("{0} alone serve the travellers of a gateway") };
+        relied_on_advice =
+            "Le journal de cette passerelle dit ce qui ne va pas avec les autres nœuds.",
+            "The log of that gateway says what is wrong with the other nodes.";
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";
