@@ -100,19 +100,11 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
-    /// The nodes that have lately served what another has failed, which only a gateway can say. Travellers need one that is out of
-    /// service, because they ask it last.
-    pub stand_ins: BTreeSet<usize>,
-    /// The nodes that they need in any case.
+    /// The nodes that travellers need, whatever the majority.
     pub last_resorts: BTreeSet<usize>,
 }
 
 impl Experience {
-    /// Returns whether travellers need a node, whatever the majority.
-    pub(crate) fn needs(&self, node: usize, is_out_of_service: bool) -> bool {
-        self.last_resorts.contains(&node) || (is_out_of_service && self.stand_ins.contains(&node))
-    }
-
     /// Returns when a booking last succeeded, if that says something about the present.
     pub(crate) fn telling_success(&self) -> Option<Timestamp> {
         self.succeeded_at.filter(|_| !self.is_success_outdated)
@@ -185,6 +177,11 @@ impl Ledger {
         self.reads.resume(node, Step::SignIn, at);
     }
 
+    /// Goes on taking a node for one that travellers need, until another takes a booking.
+    pub fn resume_last_resort(&mut self, node: usize, at: Timestamp) {
+        self.stand_ins.resume(node, at);
+    }
+
     /// Takes the attempts that have ended since the last call, each with its node.
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);
@@ -202,7 +199,7 @@ impl Ledger {
         }
         for (node, attempt) in with(Outcome::Succeeded) {
             self.note_sent_here(attempt.began);
-            self.stand_ins.note_booking(*node, status, now);
+            self.stand_ins.note_booking(*node, now);
             self.succeed(*node, attempt.booking, now);
         }
     }
@@ -218,7 +215,7 @@ impl Ledger {
             ReadOutcome::Failed | ReadOutcome::Unanswered => {}
         }
         if !read.outcome.is_failure() {
-            self.stand_ins.note_read(node, read.kind, status, now);
+            self.stand_ins.note_read(node, read.kind, now);
         }
 
         let Step::Load(kind) = read.kind else { return };
@@ -371,8 +368,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            stand_ins: self.stand_ins.nodes(&self.reads, now),
-            last_resorts: self.stand_ins.alone(),
+            last_resorts: self.stand_ins.last_resorts(&self.reads, now),
         }
     }
 

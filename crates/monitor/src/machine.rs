@@ -411,7 +411,8 @@ impl Monitor {
             problems,
             excused,
             maintenance,
-            is_last_resort: runs && self.tracks.experience.needs(node, is_out),
+            is_last_resort: (runs || contact == Contact::Unchecked)
+                && self.tracks.experience.last_resorts.contains(&node),
             is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),

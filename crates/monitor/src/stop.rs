@@ -110,10 +110,13 @@ impl Stop<'_> {
 
     /// See [`Judgement::is_way_at_fault`].
     pub fn is_way_at_fault(&self) -> bool {
+        if self.diagnosis.any_answers || self.scope() != Some(Scope::Same) {
+            return false;
+        }
+
         let experience = &self.tracks.experience;
         let counts = |at: Timestamp| self.lookout.now.since(at) <= BOOKING_COUNTS_FOR && self.follows_failures(at);
-        let others_book = experience.telling_success().is_some_and(counts) && experience.failures.is_none();
-        others_book && self.scope() == Some(Scope::Same) && !self.diagnosis.any_answers
+        experience.telling_success().is_some_and(counts) && experience.failures.is_none()
     }
 
     /// Returns whether bookings were succeeding until a moment ago, so that the next one may disprove a stop.

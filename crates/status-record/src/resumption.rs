@@ -10,11 +10,23 @@ use crate::{Entry, Incident, Kind, Recorder};
 /// After a longer pause, nothing is continued.
 pub const RESUMED_WITHIN_MS: u64 = 60_000;
 
-/// Returns the monitor and the ledger for so many `nodes`. The entries were `open` when the last run `ended`, a moment ago.
-pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) -> (Monitor, Ledger) {
+/// What was so at the end of the last run, if that was a moment ago. The nodes are positions in the new list.
+pub struct LastRun {
+    pub open: Vec<Entry>,
+    /// See [`crate::Page::last_resorts`].
+    pub last_resorts: Vec<usize>,
+    pub ended: Timestamp,
+}
+
+/// Returns the monitor and the ledger for so many `nodes`.
+pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Ledger) {
+    let ended = last_run.ended;
     let mut monitor = Monitor::new(nodes, now);
     let mut ledger = Ledger::default();
-    for entry in open {
+    for node in &last_run.last_resorts {
+        ledger.resume_last_resort(*node, ended);
+    }
+    for entry in &last_run.open {
         match (entry.kind, &entry.nodes[..]) {
             (Kind::FailingBookings, _) => match entry.cause.as_deref().and_then(read_named) {
                 Some(read) => ledger.resume_shutout(read, nodes, ended),

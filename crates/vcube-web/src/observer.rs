@@ -9,13 +9,13 @@ use std::time::Duration;
 
 use failover::Timestamp;
 use monitor::{Account, Key, Ledger, Monitor, Observation, Outcome, Status};
-use status_record::Kind;
+use status_record::{Kind, LastRun};
 
 use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
 use crate::node::identity::{Membership, forget_moved_ids};
 use crate::node::{Health, Node, reaches_any};
-use crate::record::{LastRun, Machine, Record, Review};
+use crate::record::{Machine, Record, Review};
 use crate::siblings::{self, Clocks, Latest, Sibling};
 use crate::{clock, locked, maintenance};
 pub use pauses::Pauses;
@@ -65,11 +65,12 @@ impl Run {
     }
 
     /// Continues what the run before had found, if that has ended a moment ago.
-    fn resume(&mut self, LastRun { open, ended }: LastRun, nodes: &[Node], now: Timestamp) {
-        for node in open.iter().filter(|entry| entry.kind == Kind::Maintenance).flat_map(|entry| &entry.nodes) {
+    fn resume(&mut self, last_run: &LastRun, nodes: &[Node], now: Timestamp) {
+        for node in last_run.open.iter().filter(|entry| entry.kind == Kind::Maintenance).flat_map(|entry| &entry.nodes)
+        {
             nodes[*node].note_maintenance(true);
         }
-        (self.monitor, self.ledger) = status_record::resume(&open, ended, nodes.len(), now);
+        (self.monitor, self.ledger) = status_record::resume(last_run, nodes.len(), now);
     }
 
     fn observe(
@@ -176,7 +177,7 @@ impl Observer {
             }
             let before = std::mem::replace(&mut self.run, Run::new(nodes));
             if let Some(record) = &mut self.record {
-                self.run.resume(record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
+                self.run.resume(&record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
             }
             // Another gateway may resume failures that this one has seen end.
             if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {

@@ -11,11 +11,12 @@ pub mod publish;
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use failover::Timestamp;
 use monitor::{ByRead, Status};
-use status_record::{Adjustment, Entry, Incident, Kind, Moment, Positions, Reading, RecordClock, Recorder, Storage};
+use status_record::{
+    Adjustment, Entry, Incident, Kind, LastRun, Moment, Positions, Reading, RecordClock, Recorder, Storage,
+};
 
 use crate::attempts::Attempts;
 use crate::check::CHECK_TIMEOUT;
@@ -36,13 +37,6 @@ pub struct Record {
     /// When one last succeeded through any gateway. It is published, but not stored.
     booked_anywhere_at: Option<Timestamp>,
     writer: Option<Writer>,
-}
-
-/// What a new run may continue.
-pub struct LastRun {
-    /// What was open at its end, if that was a moment ago. The nodes are positions in the new list.
-    pub open: Vec<Entry>,
-    pub ended: Timestamp,
 }
 
 /// One review of the observer.
@@ -116,15 +110,13 @@ impl Record {
     pub fn begin_run(&mut self, nodes: Vec<(String, Machine)>, now: Timestamp) -> LastRun {
         let (keys, machines): (Vec<_>, Vec<_>) = nodes.into_iter().unzip();
         let now_ms = self.clock.ms(now);
+
         let mut content = locked(&self.content);
-
-        let open = content.just_open(&Vec::from_iter(machines.iter().map(|machine| machine.address.clone())), now_ms);
-        let paused = Duration::from_millis(now_ms.saturating_sub(content.watched_until()));
-
+        let last_run = content.last_run(&machines, now_ms, now);
         let began_ms = content.begin_run(machines, now_ms);
-        self.recorder = status_record::resume_recorder(&open, &keys, began_ms);
+        self.recorder = status_record::resume_recorder(&last_run.open, &keys, began_ms);
         content.keys = keys;
-        LastRun { open, ended: now.saturating_sub(paused) }
+        last_run
     }
 
     pub fn follow(&mut self, review: &Review<'_>) {
@@ -151,6 +143,7 @@ impl Record {
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
+        locked(&self.content).note_last_resorts(&review.status.nodes_where(|node| node.is_last_resort));
 
         self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
         if review.attempts.succeeded > 0 {
@@ -366,5 +359,24 @@ mod tests {
 
         assert_eq!([nodes("b", 59), nodes("c", 59), nodes("b", 60)], [vec![vec![0]], vec![vec![]], vec![]]);
         assert_eq!(last_run("b", 59).ended, second(0));
+    }
+
+    /// Regression test: after a restart of the gateway, the only node that took bookings was "safe to stop".
+    #[test]
+    fn a_node_that_travellers_need_is_published_and_handed_to_the_next_process_for_a_minute() {
+        let (mut record, mut status) = (record(), steady(2));
+        status.nodes[1].is_last_resort = true;
+        record.follow(&review(&status, 0));
+        assert_eq!(page(&record).last_resorts, [1]);
+
+        let saved = serde_json::to_string(&locked(&record.content).head).unwrap();
+        let handed_on = |address: &str, at| {
+            let mut content = Content::default();
+            content.head = serde_json::from_str(&saved).unwrap();
+            let mut next = Record::in_memory(Arc::new(content.into()), RecordClock::new(BEGAN_MS, second(0)));
+            let machine = Machine { name: None, address: address.into(), id: None };
+            next.begin_run(vec![(address.into(), machine)], second(at)).last_resorts
+        };
+        assert_eq!([handed_on("b", 59), handed_on("a", 59), handed_on("b", 60)], [vec![0], vec![], vec![]]);
     }
 }

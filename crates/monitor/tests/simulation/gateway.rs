@@ -8,7 +8,7 @@ use monitor::{
     Account, Attempt, Attempts, ByRead, Ledger, Monitor, NodeFacts, Observation, Outcome, Read, ReadAttempt,
     ReadOutcome, Reply, SILENT_FOR, Status, Step,
 };
-use status_record::{Agreement, Entry, Incident, Kind, Moment, Positions, Recorder};
+use status_record::{Agreement, Entry, Incident, Kind, LastRun, Moment, Positions, Recorder};
 
 use crate::cluster::{Cluster, Defect, Effect, Request};
 use crate::dice::luck;
@@ -94,8 +94,10 @@ impl Gateway {
 
     /// Begins another run. It keeps its record, and continues what that had open less than a minute ago.
     pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
-        let open = if now.since(self.reviewed) < 60 * SECOND { self.publish(&keys(cluster)).open } else { Vec::new() };
-        let (monitor, mut ledger) = status_record::resume(&open, self.reviewed, cluster.nodes().len(), now);
+        let last_page = (now.since(self.reviewed) < 60 * SECOND).then(|| self.publish(&keys(cluster)));
+        let status_record::Page { open, last_resorts, .. } = last_page.unwrap_or_default();
+        let last_run = LastRun { open, last_resorts, ended: self.reviewed };
+        let (monitor, mut ledger) = status_record::resume(&last_run, cluster.nodes().len(), now);
         if let Some(at) = self.ledger.succeeded_here_at() {
             ledger.resume_success(at);
         }
@@ -105,7 +107,8 @@ impl Gateway {
         *self = Self {
             monitor,
             ledger,
-            recorder: status_record::resume_recorder(&open, &keys(cluster), calendar_ms(now) + 2),
+            recorder: status_record::resume_recorder(&last_run.open, &keys(cluster), calendar_ms(now) + 2),
+            out_of_service: std::mem::take(&mut self.out_of_service),
             clients: std::mem::take(&mut self.clients),
             ended: std::mem::take(&mut self.ended),
             ..Self::start(self.number, cluster, now)

@@ -251,9 +251,10 @@ fn a_node_that_is_out_of_service_is_a_stand_in_for_the_kind_of_read_that_another
 
     for (served, stand_ins) in [(Read::Departures, vec![]), (Read::Seats, vec![2])] {
         let mut ledger = Ledger::default();
+        ledger.count(&[], page.status(), second(0));
         count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
         count(&mut ledger, &page, 5, (0, Read::Seats, ReadOutcome::Unanswered));
-        assert_eq!(Vec::from_iter(ledger.review(second(6)).stand_ins), stand_ins);
+        assert_eq!(Vec::from_iter(ledger.review(second(6)).last_resorts), stand_ins);
     }
 }
 
@@ -274,4 +275,30 @@ fn a_node_that_is_out_of_service_is_a_stand_in_when_it_serves_a_gateway_at_which
         page.pass(2);
         assert_eq!(page.gateways[0].status().nodes[2].is_last_resort, troubled == 2, "{defect:?}");
     }
+}
+
+/// Regression test: it was "safe to stop" after a restart of the gateway, until the next traveller tried.
+#[test]
+fn a_stand_in_outlasts_restarts_of_its_gateway_until_another_node_takes_a_booking() {
+    let mut page = after(0, &[]);
+    page.gateways[0].out_of_service = vec![2];
+    page.is_night = true;
+    page.cluster.defects.extend([0, 1].map(|node| (node, Defect::Requests(Class::Bookings, Effect::Fail, 100))));
+    page.pass(5);
+
+    let is_needed_after = |page: &mut Page, seconds| {
+        page.pass(seconds);
+        page.gateways[0].status().nodes[2].is_last_resort
+    };
+    page.gateways[0].book(&page.cluster, 0, page.now);
+    assert!(is_needed_after(&mut page, 2));
+
+    for seconds in [1, 1, 120] {
+        page.gateways[0].restart(&page.cluster, page.now);
+        assert!(is_needed_after(&mut page, seconds));
+    }
+
+    page.cluster.defects.clear();
+    page.gateways[0].book(&page.cluster, 0, page.now);
+    assert!(!is_needed_after(&mut page, 2));
 }

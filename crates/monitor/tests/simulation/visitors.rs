@@ -1,6 +1,6 @@
 //! Travellers who have to load the seats before they can book. They use the second of two gateways, and the page the first.
 
-use monitor::{Bookings, FailsAt, Fault, Key, Read, Remedy};
+use monitor::{Bookings, FailsAt, Fault, Key, Read, Remainder, Remedy};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
@@ -281,6 +281,13 @@ fn the_only_node_that_the_gateway_of_the_travellers_reaches_is_no_spare_until_it
         visit(&mut page, second, false);
     }
     assert_eq!((page.status().may_fail(), page.status().relied_on()), (Some(0), vec![2]));
+    assert_eq!(page.status().remainder(2), Some(Remainder::TravellersUnserved));
+
+    page.gateways[1].restart(&page.cluster, page.now);
+    for _ in 0..20 {
+        page.pass(1);
+        assert_eq!(page.status().may_fail(), Some(0), "after a restart of that gateway");
+    }
 
     page.cluster.defects.pop();
     page.pass(5);

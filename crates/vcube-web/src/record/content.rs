@@ -4,9 +4,11 @@ mod anchor;
 mod join;
 
 use std::collections::{BTreeSet, VecDeque};
+use std::time::Duration;
 
+use failover::Timestamp;
 use serde::{Deserialize, Serialize};
-use status_record::{Entry, FORMAT, Kind, MOST_NOTABLE, Page, Storage};
+use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, Storage};
 
 use crate::attempts::Attempts;
 use anchor::Anchor;
@@ -53,6 +55,9 @@ pub struct Head {
     last_booking: Option<u64>,
     /// Entries that ended before this time were dropped, so it no longer counts as watched.
     kept_from: u64,
+    /// The addresses of the nodes that travellers fall back on. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    last_resorts: Vec<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -144,6 +149,15 @@ impl Content {
         self.listed.iter().map(|place| self.head.machines[*place].id.clone()).collect()
     }
 
+    /// Takes the positions of the nodes that travellers fall back on.
+    pub fn note_last_resorts(&mut self, nodes: &[usize]) {
+        self.head.last_resorts = nodes.iter().map(|node| self.address_of(*node).clone()).collect();
+    }
+
+    fn address_of(&self, node: usize) -> &String {
+        &self.head.machines[self.listed[node]].address
+    }
+
     pub fn last_booking(&self) -> Option<u64> {
         self.head.last_booking
     }
@@ -167,24 +181,24 @@ impl Content {
         self.changed = Some(self.changed.map_or(from, |known| known.earlier(from)));
     }
 
-    pub fn watched_until(&self) -> u64 {
-        self.head.watched_until
-    }
-
-    /// Returns the entries that were open when the gateway last watched, if that was a moment ago. Their nodes are positions among
-    /// these `addresses`.
-    pub fn just_open(&self, addresses: &[String], now_ms: u64) -> Vec<Entry> {
-        if now_ms.abs_diff(self.head.watched_until) >= status_record::RESUMED_WITHIN_MS {
-            return Vec::new();
+    /// Returns what a run that watches these `nodes` from now on continues.
+    pub fn last_run(&self, nodes: &[Machine], now_ms: u64, now: Timestamp) -> LastRun {
+        let Head { machines, open, watched_until, last_resorts, .. } = &self.head;
+        let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
+        if now_ms.abs_diff(*watched_until) >= status_record::RESUMED_WITHIN_MS {
+            return LastRun { open: Vec::new(), last_resorts: Vec::new(), ended };
         }
 
-        let position = |place: &usize| {
-            let machine = self.head.machines.get(*place)?;
-            addresses.iter().position(|address| *address == machine.address)
+        let position = |address: &String| nodes.iter().position(|node| node.address == *address);
+        let listed = |entry: &Entry| {
+            let nodes = entry.nodes.iter().filter_map(|place| position(&machines.get(*place)?.address)).collect();
+            Entry { nodes, ..entry.clone() }
         };
-        let listed =
-            |entry: &Entry| Entry { nodes: entry.nodes.iter().filter_map(position).collect(), ..entry.clone() };
-        self.head.open.iter().map(listed).collect()
+        LastRun {
+            open: open.iter().map(listed).collect(),
+            last_resorts: last_resorts.iter().filter_map(position).collect(),
+            ended,
+        }
     }
 
     pub fn confirm_saved(&mut self, below: u64) {
@@ -237,12 +251,14 @@ impl Content {
             .range(..start)
             .rev()
             .filter(|entry| entry.kind.is_of_bookings() || matches!(entry.kind, Kind::Watched | Kind::Unchecked));
+        let is_last_resort = |node: &usize| self.head.last_resorts.contains(self.address_of(*node));
         Page {
             format: FORMAT,
             edition: self.edition,
             keys: self.keys.clone(),
             storage: self.storage,
             last_booking: self.head.last_booking,
+            last_resorts: (0..self.listed.len()).filter(is_last_resort).collect(),
             open: open.map(|entry| Entry { ended: None, ..self.published(entry) }).collect(),
             ended: self.ended.range(start..end).map(|entry| self.published(entry)).collect(),
             first: self.first + start as u64,

@@ -52,7 +52,6 @@ fn body(observer: &Mutex<Observer>, is_full: bool, query: &str) -> Result<String
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
     let bookings = observer.status().bookings.as_str().to_owned();
-    let last_resorts = observer.status().nodes_where(|node| node.is_last_resort);
     let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 
@@ -73,7 +72,6 @@ fn body(observer: &Mutex<Observer>, is_full: bool, query: &str) -> Result<String
         bookings,
         reaches_node,
         is_full,
-        last_resorts,
         last_booking_anywhere,
         ..locked(&content).page(before, count)
     };
