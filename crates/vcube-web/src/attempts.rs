@@ -1,6 +1,7 @@
 //! Counts how the attempts to book end.
 
 mod reading;
+mod replays;
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::AddAssign;
@@ -16,6 +17,7 @@ use serde_json::Value;
 
 use crate::{clock, headers, locked};
 pub use reading::Reading;
+pub use replays::Replays;
 
 /// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node, unless
 /// pages wait no longer either.

@@ -11,7 +11,7 @@ use failover::Timestamp;
 use monitor::{Account, Key, Ledger, Monitor, Observation, Outcome, Status};
 use status_record::{Kind, LastRun};
 
-use crate::attempts::Attempts;
+use crate::attempts::{Attempts, Replays};
 use crate::configuration::NodeAddress;
 use crate::node::identity::{Membership, forget_moved_ids};
 use crate::node::{Health, Node, reaches_any};
@@ -31,6 +31,7 @@ pub struct Observer {
     membership: Membership,
     log: Log,
     attempts: Attempts,
+    replays: Replays,
     /// Only the program has one, because it checks the nodes regularly.
     pub record: Option<Record>,
 }
@@ -114,6 +115,7 @@ impl Observer {
             membership: Membership::default(),
             log: Log::default(),
             attempts: Attempts::default(),
+            replays: Replays::default(),
             record,
         }
     }
@@ -235,7 +237,8 @@ impl Observer {
         let mut all = Attempts::default();
         let mut attempts = Vec::new();
         for (index, node) in nodes.iter().enumerate() {
-            let tally = std::mem::take(&mut *locked(&node.attempts));
+            let mut tally = std::mem::take(&mut *locked(&node.attempts));
+            self.replays.discount(&mut tally, now);
             all += tally.counts;
             attempts.extend(tally.attempts.into_iter().map(|attempt| (index, attempt)));
             for read in tally.reads {
