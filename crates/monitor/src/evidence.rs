@@ -205,6 +205,11 @@ impl Evidence {
         self.dropouts.relapses.review(now);
         self.errors.review(now);
         self.lone_failures.review(now);
+        // A gateway asks more often, so what only a page loses was lost on its own way. An older backend is asked only for its health.
+        if self.reports_to_gateway() && self.report.is_some() {
+            self.errors = Relapses::NONE;
+            self.lone_failures.excuse();
+        }
 
         let mut contact = match self.find_contact(now) {
             Contact::Doubtful if on_record.is_down && self.was_unserved() => Contact::Lost,

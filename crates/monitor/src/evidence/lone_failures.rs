@@ -42,6 +42,11 @@ impl LoneFailures {
         }
     }
 
+    /// Holds those so far against the observer, and not against the node.
+    pub const fn excuse(&mut self) {
+        self.count = 0;
+    }
+
     pub fn is_any_recent(&self) -> bool {
         self.last.is_some()
     }

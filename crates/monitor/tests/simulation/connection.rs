@@ -5,6 +5,7 @@ use monitor::{Contact, Failing, Fault, Key, NodeStatus, Observation, Recorded, R
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
 use crate::page::{Page, recorded};
+use crate::rules::after;
 use crate::witnesses::calm_page;
 
 /// Regression test: a bad connection of the administrator made every node unstable.
@@ -179,4 +180,17 @@ fn the_way_is_blamed_for_all_nodes_together_except_those_whose_reports_no_gatewa
     assert_eq!((page.status().is_stopped(), page.status().advice[0].remedy), (true, Remedy::RepairLink));
     page.hear_of_booking();
     assert_eq!((page.status().is_stopped(), page.status().advice[0].remedy), (false, Remedy::ReadLog));
+}
+
+/// Regression test: "Node 2 is unstable", while the gateway and the travellers met with nothing.
+#[test]
+fn requests_that_only_this_page_loses_make_a_node_unstable_only_without_a_gateway() {
+    for has_gateway in [false, true] {
+        let mut page = if has_gateway { after(30, &[]) } else { calm_page() };
+        for _ in 0..4 {
+            page.losing.push(2);
+            page.pass(12);
+        }
+        assert_eq!(page.status().problem(Key::Unstable(2)).is_some(), !has_gateway);
+    }
 }
