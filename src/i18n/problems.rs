@@ -68,10 +68,10 @@ texts! {
         learning: Counted<1> =
             Counted { one: t("{0} ne vote pas encore"), many: t("{0} ne votent pas encore") },
             Counted { one: t("{0} does not vote yet"), many: t("{0} do not vote yet") };
-        relied_on: Counted<1> =
-            Counted { one: t("{0} est le seul à servir les voyageurs d’une passerelle"), many: t("{0} sont les seuls à servir les voyageurs d’une passerelle") },
-            Counted { one: t("{0} alone serves the travellers of a gateway"), many: t("{0} alone serve the travellers of a gateway") };
-        relied_on_advice =
+        bottleneck: Template<1> =
+            t("Une passerelle ne peut compter que sur {0}."),
+            t("A gateway can count only on {0}.");
+        bottleneck_advice =
             "Le journal de cette passerelle dit ce qui ne va pas avec les autres nœuds.",
             "The log of that gateway says what is wrong with the other nodes.";
         unlisted_advice =

@@ -30,6 +30,7 @@ pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
 pub use shutout::ReadAccount;
 use shutout::Shutout;
+pub use stand_ins::ReliedOn;
 use stand_ins::StandIns;
 
 /// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.
@@ -100,8 +101,8 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
-    /// The nodes that travellers need, whatever the majority.
-    pub last_resorts: BTreeSet<usize>,
+    /// What travellers need, whatever the majority.
+    pub relied_on: ReliedOn,
 }
 
 impl Experience {
@@ -177,15 +178,15 @@ impl Ledger {
         self.reads.resume(node, Step::SignIn, at);
     }
 
-    /// Goes on taking a node for one that travellers need, until another takes a booking.
-    pub fn resume_last_resort(&mut self, node: usize, at: Timestamp) {
-        self.stand_ins.resume(node, at);
+    /// Continues what travellers needed then, until another node takes a booking.
+    pub fn resume_reliance(&mut self, groups: ReliedOn, at: Timestamp) {
+        self.stand_ins.resume(groups, at);
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);
-        self.stand_ins.review(status, now);
+        self.stand_ins.follow(status);
 
         let with = |outcome| attempts.iter().filter(move |(_, attempt)| attempt.outcome == outcome);
         for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome.is_failure()) {
@@ -238,6 +239,7 @@ impl Ledger {
 
     fn note_uncounted_success(&mut self, sent_at: Timestamp, confirmed_at: Timestamp) {
         self.succeeded_here_at = Some(confirmed_at);
+        self.stand_ins.note_use(confirmed_at);
         self.note_sent_here(sent_at);
         self.hear_of_success(confirmed_at);
     }
@@ -368,7 +370,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            last_resorts: self.stand_ins.last_resorts(&self.reads, now),
+            relied_on: self.stand_ins.review(&self.reads, now),
         }
     }
 

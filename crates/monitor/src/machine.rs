@@ -9,6 +9,7 @@ use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::logs::Logs;
 use crate::lookout::Lookout;
+use crate::margin::still_running;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
     BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
@@ -251,6 +252,7 @@ impl Monitor {
 
         let mut status = Status {
             total: nodes.len(),
+            relied_on: still_running(&self.tracks.experience.relied_on, &nodes),
             nodes,
             problems,
             advice: Vec::new(),
@@ -347,7 +349,7 @@ impl Monitor {
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
-            || !self.tracks.experience.last_resorts.is_empty()
+            || !self.tracks.experience.relied_on.is_empty()
             || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;
@@ -411,8 +413,6 @@ impl Monitor {
             problems,
             excused,
             maintenance,
-            is_last_resort: (runs || contact == Contact::Unchecked)
-                && self.tracks.experience.last_resorts.contains(&node),
             is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),

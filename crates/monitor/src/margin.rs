@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status, majority};
+use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, ReliedOn, Remedy, Status, majority};
 
 /// What remains of the majority after a node is stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ impl Status {
         };
         let pairs = self.problems.iter().filter_map(pair).chain(self.unsound_links());
         let mut special: BTreeSet<usize> = pairs.flat_map(|(one, other)| [one, other]).collect();
-        special.extend(self.nodes_where(|node| node.is_last_resort));
+        special.extend(self.relied_on.iter().flatten());
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = [None; 2];
@@ -88,19 +88,26 @@ impl Status {
         self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
     }
 
-    /// Returns the nodes in service that travellers fall back on, if nothing else takes the margin away.
-    pub fn relied_on(&self) -> Vec<usize> {
-        let last_resorts = self.nodes_where(|node| node.is_last_resort && node.maintenance.is_none());
-        if last_resorts.is_empty() || self.tolerance(&[]) > Some(0) { last_resorts } else { Vec::new() }
+    /// Returns whether travellers have no other node than this one.
+    pub fn is_last_resort(&self, node: usize) -> bool {
+        self.relied_on.iter().any(|group| group.len() == 1 && group.contains(&node))
     }
 
-    /// Whatever the majority, travellers need a node that they fall back on.
+    /// Returns the nodes in service that travellers depend on, if that leaves less of a margin than the majority does.
+    pub fn bottleneck(&self) -> Vec<usize> {
+        let narrow = self.relied_on.iter().filter(|group| Some(group.len()) <= self.tolerance(&[]));
+        let nodes: BTreeSet<usize> = narrow.flatten().copied().collect();
+        nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
+    }
+
+    /// Whatever the majority, one node of each group that travellers rely on has to remain.
     fn spares(&self, stopped: &[usize]) -> Option<usize> {
-        let last_resorts = self.nodes_where(|node| node.is_last_resort);
-        if last_resorts.iter().any(|node| stopped.contains(node)) {
-            return None;
+        let mut spares = self.tolerance(stopped)?;
+        for group in &self.relied_on {
+            let remaining = group.iter().filter(|node| !stopped.contains(node)).count();
+            spares = spares.min(remaining.checked_sub(1)?);
         }
-        self.tolerance(stopped).map(|spares| if last_resorts.is_empty() { spares } else { 0 })
+        Some(spares)
     }
 
     /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
@@ -135,6 +142,13 @@ impl Status {
         let cut = self.problems.iter().filter_map(|problem| problem.key.link());
         cut.filter(|link| !self.doubtful_links.contains(link)).chain(self.doubtful_links.iter().copied())
     }
+}
+
+/// Returns the groups without the nodes that have ceased to run.
+pub fn still_running(groups: &ReliedOn, nodes: &[NodeStatus]) -> ReliedOn {
+    let may_run = |node: &usize| nodes.get(*node).is_some_and(|node| node.runs || node.contact == Contact::Unchecked);
+    let running = |group: &BTreeSet<usize>| BTreeSet::from_iter(group.iter().copied().filter(may_run));
+    groups.iter().map(running).filter(|group| !group.is_empty()).collect()
 }
 
 #[cfg(test)]

@@ -73,8 +73,6 @@ pub struct NodeStatus {
     /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
     pub excused: Vec<Problem>,
     pub maintenance: Option<Maintenance>,
-    /// It has lately served travellers whom no other node has, at their gateway or because it is out of service.
-    pub is_last_resort: bool,
     /// It receives the log, but does not vote yet.
     pub is_learner: bool,
     /// Bookings have stopped, and it has no majority.
@@ -162,6 +160,8 @@ pub struct Status {
     pub can_serve: bool,
     /// Bookings keep stopping or failing, so nothing can be spared in between.
     pub stops_recur: bool,
+    /// What travellers need of the nodes that run, whatever the majority.
+    pub relied_on: crate::ReliedOn,
     /// See [`crate::Recorded::was_last_stop_at_gateway`].
     pub(crate) was_last_stop_at_gateway: bool,
     /// A stop has ended, and no booking has shown that yet.

@@ -40,9 +40,9 @@ pub struct Page {
     /// It has just turned a visitor away for lack of connections. Earlier versions do not say.
     #[serde(default)]
     pub is_full: bool,
-    /// The nodes that travellers fall back on. Earlier versions do not say.
+    /// What travellers need. Earlier versions do not say.
     #[serde(default)]
-    pub last_resorts: Vec<usize>,
+    pub relied_on: monitor::ReliedOn,
     /// When a booking last succeeded through this gateway.
     pub last_booking: Option<u64>,
     /// When a booking last succeeded through any gateway that this one has heard since its start. Earlier versions do not say.

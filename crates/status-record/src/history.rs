@@ -23,8 +23,8 @@ pub struct History {
     pub reached_elsewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
-    /// The nodes that travellers fall back on now.
-    pub last_resorts: BTreeSet<String>,
+    /// The groups of nodes that travellers rely on, each with when its gateway last answered if it no longer does.
+    pub relied_on: Vec<(Vec<String>, Option<u64>)>,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -74,6 +74,12 @@ impl History {
         // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
 
+        let mut relied_on = Vec::new();
+        for (replica, witness) in replicas.iter().zip(&witnesses) {
+            let unheard_since = replica.is_lost().then_some(witness.heard_at);
+            relied_on.extend(replica.relied_on(machines).map(|group| (group, unheard_since)));
+        }
+
         let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
         let missed = witnesses.iter().filter(|witness| !witness.is_lost).map(Witness::missed_only_here);
@@ -83,7 +89,7 @@ impl History {
             recurring_in_one_record: failover::sort::collect(witnesses.iter().flat_map(Witness::recurring_kinds)),
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
-            last_resorts: replicas.iter().flat_map(|replica| replica.last_resorts(machines)).collect(),
+            relied_on,
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),

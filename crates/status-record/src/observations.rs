@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, Scope, Status};
+use monitor::{
+    Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, ReliedOn, Scope, Status,
+};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -45,7 +47,7 @@ impl History {
         }
 
         experience.once_blamed.extend(self.undecided_blames(now_ms).flat_map(|one| positions.of_subject(one)));
-        experience.last_resorts.extend((0..keys.len()).filter(|node| self.last_resorts.contains(&keys[*node])));
+        experience.relied_on = self.still_relied_on(keys, now_ms);
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
@@ -100,6 +102,15 @@ impl History {
             return Vec::new();
         }
         site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
+    }
+
+    /// A gateway that has ceased to answer may be restarting, or out of this page's reach. Its travellers need what they did before.
+    fn still_relied_on(&self, keys: &[String], now_ms: u64) -> ReliedOn {
+        let is_recent = |at: u64| Duration::from_millis(now_ms.saturating_sub(at)) < FAILING_IS_FORGOTTEN_AFTER;
+        let recent = self.relied_on.iter().filter(|(_, unheard_since)| unheard_since.is_none_or(is_recent));
+        let listed =
+            |group: &[String]| BTreeSet::from_iter((0..keys.len()).filter(|node| group.contains(&keys[*node])));
+        recent.map(|(group, _)| listed(group)).filter(|group| !group.is_empty()).collect()
     }
 
     /// Compares the nodes that the gateways watch now with those that have these `keys`.

@@ -89,7 +89,7 @@ impl Replica {
         let page = Page {
             keys: self.page.keys.clone(),
             ids: Vec::new(),
-            last_resorts: Vec::new(),
+            relied_on: monitor::ReliedOn::new(),
             bookings: self.page.bookings.clone(),
             last_booking: None,
             last_booking_anywhere: None,
@@ -164,11 +164,11 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
-    /// Returns the machines that travellers fall back on now.
-    pub(crate) fn last_resorts(&self, machines: &Machines<'_>) -> Vec<String> {
-        let Some(page) = self.current_page() else { return Vec::new() };
+    /// Returns the groups of machines that its travellers rely on.
+    pub(crate) fn relied_on(&self, machines: &Machines<'_>) -> impl Iterator<Item = Vec<String>> {
         let nodes = self.nodes(machines);
-        page.last_resorts.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
+        let groups = self.page.relied_on.iter();
+        groups.map(move |group| group.iter().filter_map(|position| nodes.get(*position)?.clone()).collect())
     }
 
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.

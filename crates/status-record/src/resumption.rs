@@ -2,19 +2,18 @@
 //! those that only travellers meet with, that come and go, or that a dead node hides.
 
 use failover::Timestamp;
-use monitor::{Failing, Ledger, Monitor};
+use monitor::{Failing, Ledger, Monitor, ReliedOn};
 
 use crate::cause::{failing_named, read_named};
 use crate::{Entry, Incident, Kind, Recorder};
 
-/// After a longer pause, nothing is continued.
+/// After a longer pause, no entry is continued.
 pub const RESUMED_WITHIN_MS: u64 = 60_000;
 
-/// What was so at the end of the last run, if that was a moment ago. The nodes are positions in the new list.
+/// What was so at the end of the last run, as far as it still counts. The nodes are positions in the new list.
 pub struct LastRun {
     pub open: Vec<Entry>,
-    /// See [`crate::Page::last_resorts`].
-    pub last_resorts: Vec<usize>,
+    pub relied_on: ReliedOn,
     pub ended: Timestamp,
 }
 
@@ -23,9 +22,7 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     let ended = last_run.ended;
     let mut monitor = Monitor::new(nodes, now);
     let mut ledger = Ledger::default();
-    for node in &last_run.last_resorts {
-        ledger.resume_last_resort(*node, ended);
-    }
+    ledger.resume_reliance(last_run.relied_on.clone(), ended);
     for entry in &last_run.open {
         match (entry.kind, &entry.nodes[..]) {
             (Kind::FailingBookings, _) => match entry.cause.as_deref().and_then(read_named) {

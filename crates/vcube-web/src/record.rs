@@ -143,7 +143,7 @@ impl Record {
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
-        locked(&self.content).note_last_resorts(&review.status.nodes_where(|node| node.is_last_resort));
+        locked(&self.content).note_reliance(&review.status.relied_on);
 
         self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
         if review.attempts.succeeded > 0 {
@@ -363,11 +363,11 @@ mod tests {
 
     /// Regression test: after a restart of the gateway, the only node that took bookings was "safe to stop".
     #[test]
-    fn a_node_that_travellers_need_is_published_and_handed_to_the_next_process_for_a_minute() {
+    fn a_node_that_travellers_need_is_published_and_handed_to_the_next_process_for_ten_minutes() {
         let (mut record, mut status) = (record(), steady(2));
-        status.nodes[1].is_last_resort = true;
+        status.relied_on = [[1].into()].into();
         record.follow(&review(&status, 0));
-        assert_eq!(page(&record).last_resorts, [1]);
+        assert_eq!(page(&record).relied_on, status.relied_on);
 
         let saved = serde_json::to_string(&locked(&record.content).head).unwrap();
         let handed_on = |address: &str, at| {
@@ -375,8 +375,9 @@ mod tests {
             content.head = serde_json::from_str(&saved).unwrap();
             let mut next = Record::in_memory(Arc::new(content.into()), RecordClock::new(BEGAN_MS, second(0)));
             let machine = Machine { name: None, address: address.into(), id: None };
-            next.begin_run(vec![(address.into(), machine)], second(at)).last_resorts
+            let last_run = next.begin_run(vec![(address.into(), machine)], second(at));
+            Vec::from_iter(last_run.relied_on.into_iter().flatten())
         };
-        assert_eq!([handed_on("b", 59), handed_on("a", 59), handed_on("b", 60)], [vec![0], vec![], vec![]]);
+        assert_eq!([handed_on("b", 599), handed_on("a", 59), handed_on("b", 600)], [vec![0], vec![], vec![]]);
     }
 }

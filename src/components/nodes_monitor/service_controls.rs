@@ -87,7 +87,7 @@ impl ServiceControls {
             is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
-            is_last_resort: node.is_last_resort,
+            is_last_resort: self.operator.status().is_last_resort(index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),

@@ -32,7 +32,7 @@ pub fn margin(status: &Status) -> Option<String> {
     let doubt = doubt_about_unlisted(status);
     let sentence = match (may_fail, missing.is_empty()) {
         (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _) if doubt.is_some() || status.may_have_cut() || !status.relied_on().is_empty() => {
+        (0, _) if doubt.is_some() || status.may_have_cut() || !status.bottleneck().is_empty() => {
             with_needed(evidence().next_may_stop, status)
         }
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),

@@ -1,34 +1,37 @@
-//! Whether travellers depend on one node, although the majority does not.
+//! Whether travellers depend on nodes that the majority could spare.
 //!
-//! That shows at the first request which it serves in place of another node, and also right after an election, whereas it takes
-//! several requests to blame that other node.
+//! They do if their gateway can count on only a few nodes, or if a node that they ask last serves what the others fail. That shows
+//! at the first such request, and also right after an election, whereas it takes several requests to blame another node.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use super::excuses::{fails_own_calls, has_other_problem};
 use super::{Outcome, Unserved};
 use crate::policy::{BOOKING_COUNTS_FOR, FAILING_IS_FORGOTTEN_AFTER};
 use crate::reads::{FailedReads, Step};
-use crate::{Contact, NodeStatus, Status};
+use crate::status::majority;
+use crate::{Contact, Key, NodeStatus, Status};
+
+/// Groups of nodes. Travellers need at least one node of each group.
+pub type ReliedOn = BTreeSet<BTreeSet<usize>>;
 
 /// What nodes have served in place of others.
 #[derive(Debug, Default)]
 pub struct StandIns {
     choice: Choice,
+    /// When a traveller was last served through this gateway.
+    used_at: Option<Timestamp>,
+    /// The last few nodes that were fit, and those that have served since none has been. Each has the time of its last use.
+    remaining: BTreeMap<usize, Timestamp>,
     /// For each node: when another last failed a booking that it then served.
     bookings: BTreeMap<usize, Timestamp>,
     /// The node that has taken the last booking, if it was out of service.
     last_taker: Option<usize>,
-    /// The steps whose last read was served by a node that was out of service, each with that node and the time. Nothing
-    /// identifies a read, but pages send one there only if the others keep them waiting or fail.
-    reads: BTreeMap<Step, (usize, Timestamp)>,
-    /// The nodes without an alternative, each with when it last served a traveller. What fails at the others is not counted, and
-    /// pages soon cease to ask them.
-    alone: BTreeMap<usize, Timestamp>,
-    /// The nodes that travellers needed when an earlier run ended, each with that time. The record does not say why.
-    inherited: BTreeMap<usize, Timestamp>,
+    /// The steps whose last read was served by a node that was out of service.
+    reads: BTreeMap<Step, FallbackRead>,
+    /// What travellers needed when an earlier run ended, and that time. The record does not say why.
+    inherited: (ReliedOn, Timestamp),
 }
 
 /// Where travellers can turn, by the last status.
@@ -36,24 +39,45 @@ pub struct StandIns {
 struct Choice {
     /// The observer has had the time to find the problems of the nodes.
     is_known: bool,
+    /// The nodes in service that are not known to fail travellers here.
+    fit: BTreeSet<usize>,
+    /// So few are fit that the cluster could survive the loss of them all, and it has a majority.
+    is_narrow: bool,
     /// Pages ask these last.
     out_of_service: BTreeSet<usize>,
-    /// The nodes beside which all others have a problem.
-    without_alternative: BTreeSet<usize>,
+}
+
+/// Nothing identifies a read, but pages send one to a node that is out of service only if the others keep them waiting or fail.
+#[derive(Debug)]
+struct FallbackRead {
+    node: usize,
+    at: Timestamp,
+    /// Another node was seen to fail this step at about that time.
+    was_needed: bool,
 }
 
 impl StandIns {
-    /// Takes a node that travellers needed when an earlier run ended `at` this time.
-    pub fn resume(&mut self, node: usize, at: Timestamp) {
-        self.inherited.insert(node, at);
+    /// Takes what travellers needed when an earlier run ended `at` this time.
+    pub fn resume(&mut self, groups: ReliedOn, at: Timestamp) {
+        if !groups.is_empty() {
+            self.note_use(at);
+        }
+        self.inherited = (groups, at);
     }
 
     /// Takes the status by which the following requests are judged.
-    pub fn review(&mut self, status: &Status, now: Timestamp) {
+    pub fn follow(&mut self, status: &Status) {
         self.choice = Choice::of(status);
-        let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
-        self.alone.retain(|node, at| is_recent(*at) && self.choice.without_alternative.contains(node));
-        self.inherited.retain(|_, at| is_recent(*at));
+        if !self.choice.is_narrow {
+            self.remaining.clear();
+        } else if !self.choice.fit.is_empty() {
+            self.remaining = self.choice.fit.iter().filter_map(|node| Some((*node, self.used_at?))).collect();
+        }
+        self.remaining.retain(|node, _| status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Lost));
+    }
+
+    pub fn note_use(&mut self, at: Timestamp) {
+        self.used_at = self.used_at.max(Some(at));
     }
 
     /// Takes an attempt of a booking that this `node` has served. One that was merely sent on to the leader has not failed.
@@ -69,14 +93,15 @@ impl StandIns {
         if std::mem::replace(&mut self.last_taker, taker) != taker {
             self.bookings.retain(|_, at| now.since(*at) <= BOOKING_COUNTS_FOR);
         }
-        self.inherited.retain(|needed, _| *needed == node);
+        self.inherited.0.retain(|group| group.contains(&node));
         self.note_served(node, now);
     }
 
     /// Takes a read that any node has served.
     pub fn note_read(&mut self, node: usize, step: Step, now: Timestamp) {
         if self.choice.out_of_service.contains(&node) {
-            self.reads.insert(step, (node, now));
+            let was_needed = self.reads.get(&step).is_some_and(|last| last.node == node && last.was_needed);
+            self.reads.insert(step, FallbackRead { node, at: now, was_needed });
         } else {
             self.reads.remove(&step);
         }
@@ -84,54 +109,68 @@ impl StandIns {
     }
 
     fn note_served(&mut self, node: usize, now: Timestamp) {
-        if self.choice.without_alternative.contains(&node) {
-            self.alone.insert(node, now);
+        self.note_use(now);
+        if self.choice.fit.is_empty() && self.choice.is_narrow {
+            self.remaining.insert(node, now);
         }
     }
 
-    /// Returns the nodes that travellers need: one without an alternative, and one that they ask last if it serves what others fail.
-    pub fn last_resorts(&self, failed: &FailedReads, now: Timestamp) -> BTreeSet<usize> {
-        let Choice { is_known, out_of_service, without_alternative } = &self.choice;
-        let may_still_be_needed =
-            |node: &&usize| !is_known || out_of_service.contains(node) || without_alternative.contains(node);
+    /// Returns what travellers need. A pause in their requests does not show that they have ceased to.
+    pub fn review(&mut self, failed: &FailedReads, now: Timestamp) -> ReliedOn {
+        let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
+        self.remaining.retain(|_, at| is_recent(*at));
+        self.reads.retain(|_, read| is_recent(read.at));
+        for (step, read) in &mut self.reads {
+            let fails_elsewhere = failed.failing(*step).any(|other| other != read.node);
+            read.was_needed |= fails_elsewhere && now.since(read.at) <= BOOKING_COUNTS_FOR;
+        }
 
-        let mut nodes = &self.stand_ins(failed, now) & out_of_service;
-        nodes.extend(self.alone.keys());
-        nodes.extend(self.inherited.keys().filter(may_still_be_needed));
-        nodes
+        let Choice { is_known, fit, out_of_service, .. } = &self.choice;
+        let (inherited, ended) = &mut self.inherited;
+        inherited.retain(|group| is_recent(*ended) && (!is_known || fit.is_empty() || group.is_subset(out_of_service)));
+        let mut groups = inherited.clone();
+
+        let alone = |node: usize| BTreeSet::from([node]);
+        groups.extend(self.stand_ins(now).filter(|node| out_of_service.contains(node)).map(alone));
+        if fit.is_empty() {
+            // One that is not fit cannot take the place of another.
+            groups.extend(self.remaining.keys().copied().map(alone));
+        } else if !self.remaining.is_empty() {
+            groups.insert(fit.clone());
+        }
+        groups
     }
 
-    /// Returns the nodes that have lately served what another has failed. A pause does not show that the others take bookings again.
-    fn stand_ins(&self, failed: &FailedReads, now: Timestamp) -> BTreeSet<usize> {
-        let mut nodes = BTreeSet::new();
-        for (node, at) in &self.bookings {
-            let is_relieved = self.last_taker != Some(*node);
-            if now.since(*at) <= if is_relieved { BOOKING_COUNTS_FOR } else { FAILING_IS_FORGOTTEN_AFTER } {
-                nodes.insert(*node);
-            }
-        }
-        for (step, (node, at)) in &self.reads {
-            if now.since(*at) <= BOOKING_COUNTS_FOR && failed.failing(*step).any(|other| other != *node) {
-                nodes.insert(*node);
-            }
-        }
-        nodes
+    /// Returns the nodes that have served what another has failed, and have not been relieved since.
+    fn stand_ins(&self, now: Timestamp) -> impl Iterator<Item = usize> {
+        let by_bookings = self.bookings.iter().filter(move |(node, at)| {
+            let is_relieved = self.last_taker != Some(**node);
+            now.since(**at) <= if is_relieved { BOOKING_COUNTS_FOR } else { FAILING_IS_FORGOTTEN_AFTER }
+        });
+        let by_reads = self.reads.values().filter(|read| read.was_needed);
+        by_bookings.map(|(node, _)| *node).chain(by_reads.map(|read| read.node))
     }
 }
 
 impl Choice {
     fn of(status: &Status) -> Self {
-        let out_of_service = BTreeSet::from_iter(status.nodes_where(NodeStatus::is_out_of_service));
-        let is_fit = |node: usize| !has_other_problem(node, status) && !fails_own_calls(node, status);
-        let may_be_fit = |node: &usize| is_fit(*node) || status.nodes[*node].contact == Contact::Unchecked;
-
-        let mut candidates = (0..status.nodes.len()).filter(may_be_fit);
-        let without_alternative = match (candidates.next(), candidates.next()) {
-            _ if status.nodes.len() < 2 => BTreeSet::new(),
-            (None, _) => out_of_service.clone(),
-            (Some(only), None) if is_fit(only) => BTreeSet::from([only]),
-            _ => BTreeSet::new(),
-        };
-        Self { is_known: status.is_complete, out_of_service, without_alternative }
+        let fit: BTreeSet<usize> = (0..status.nodes.len()).filter(|node| is_fit(*node, status)).collect();
+        let are_few = status.total > 1 && fit.len() < majority(status.size).min(status.total);
+        Self {
+            is_known: status.is_complete,
+            is_narrow: are_few && !(status.is_stopped() && status.reports_quorum),
+            fit,
+            out_of_service: BTreeSet::from_iter(status.nodes_where(NodeStatus::is_out_of_service)),
+        }
     }
+}
+
+fn is_fit(index: usize, status: &Status) -> bool {
+    let node = &status.nodes[index];
+    let link_to_leader = status.leading().map(|leader| Key::Link(index.min(leader), index.max(leader)));
+    let serves = node.is_member
+        && node.contact.answers_well()
+        && node.problems.iter().all(|problem| problem.key == Key::Slow(index))
+        && link_to_leader.is_none_or(|link| status.problem(link).is_none());
+    !node.is_out_of_service() && (serves || node.contact == Contact::Unchecked)
 }

@@ -94,9 +94,8 @@ impl Gateway {
 
     /// Begins another run. It keeps its record, and continues what that had open less than a minute ago.
     pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
-        let last_page = (now.since(self.reviewed) < 60 * SECOND).then(|| self.publish(&keys(cluster)));
-        let status_record::Page { open, last_resorts, .. } = last_page.unwrap_or_default();
-        let last_run = LastRun { open, last_resorts, ended: self.reviewed };
+        let open = if now.since(self.reviewed) < 60 * SECOND { self.publish(&keys(cluster)).open } else { Vec::new() };
+        let last_run = LastRun { open, relied_on: self.status().relied_on.clone(), ended: self.reviewed };
         let (monitor, mut ledger) = status_record::resume(&last_run, cluster.nodes().len(), now);
         if let Some(at) = self.ledger.succeeded_here_at() {
             ledger.resume_success(at);
@@ -296,7 +295,7 @@ impl Gateway {
         status_record::Page {
             last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
             last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
-            last_resorts: self.status().nodes_where(|node| node.is_last_resort),
+            relied_on: self.status().relied_on.clone(),
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

@@ -465,7 +465,8 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
         let mut ledger = Ledger::default();
         blamed_after(&mut ledger, &page, (1, 1), &[(0, first), (taker, Outcome::Succeeded)]);
         blamed_after(&mut ledger, &page, (9, 9), &[(2, Outcome::Succeeded)]);
-        let stand_ins = [10, 32, 602].map(|at| Vec::from_iter(ledger.review(second(at)).last_resorts));
+        let stand_ins =
+            [10, 32, 602].map(|at| Vec::from_iter(ledger.review(second(at)).relied_on.into_iter().flatten()));
         assert_eq!(stand_ins, [expected.clone(), expected, vec![]], "{first:?}, then node {taker}");
     }
 }

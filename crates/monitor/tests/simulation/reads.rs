@@ -244,7 +244,7 @@ fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
 }
 
 #[test]
-fn a_node_that_is_out_of_service_is_a_stand_in_for_the_kind_of_read_that_another_fails() {
+fn a_node_that_is_out_of_service_is_needed_for_ten_minutes_after_it_has_served_a_read_that_another_fails() {
     let mut page = after(0, &[]);
     page.set_maintenance(2, true);
     page.pass(2);
@@ -254,7 +254,11 @@ fn a_node_that_is_out_of_service_is_a_stand_in_for_the_kind_of_read_that_another
         ledger.count(&[], page.status(), second(0));
         count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
         count(&mut ledger, &page, 5, (0, Read::Seats, ReadOutcome::Unanswered));
-        assert_eq!(Vec::from_iter(ledger.review(second(6)).last_resorts), stand_ins);
+        let mut needed_at = |at| {
+            ledger.count(&[], page.status(), second(at));
+            Vec::from_iter(ledger.review(second(at)).relied_on.into_iter().flatten())
+        };
+        assert_eq!([6, 600, 601].map(&mut needed_at), [stand_ins.clone(), stand_ins, vec![]]);
     }
 }
 
@@ -269,11 +273,11 @@ fn a_node_that_is_out_of_service_is_a_stand_in_when_it_serves_a_gateway_at_which
         page.is_night = true;
         page.cluster.defects.extend((0..troubled).map(|node| (node, defect)));
         page.pass(20);
-        assert!(!page.gateways[0].status().nodes[2].is_last_resort, "nobody has used it");
+        assert!(!page.gateways[0].status().is_last_resort(2), "nobody has used it");
 
         page.gateways[0].read(&page.cluster, 2, Read::Seats, 0, page.now);
         page.pass(2);
-        assert_eq!(page.gateways[0].status().nodes[2].is_last_resort, troubled == 2, "{defect:?}");
+        assert_eq!(page.gateways[0].status().is_last_resort(2), troubled == 2, "{defect:?}");
     }
 }
 
@@ -288,7 +292,7 @@ fn a_stand_in_outlasts_restarts_of_its_gateway_until_another_node_takes_a_bookin
 
     let is_needed_after = |page: &mut Page, seconds| {
         page.pass(seconds);
-        page.gateways[0].status().nodes[2].is_last_resort
+        page.gateways[0].status().is_last_resort(2)
     };
     page.gateways[0].book(&page.cluster, 0, page.now);
     assert!(is_needed_after(&mut page, 2));

@@ -1,11 +1,12 @@
 //! Travellers who have to load the seats before they can book. They use the second of two gateways, and the page the first.
 
+use failover::Timestamp;
 use monitor::{Bookings, FailsAt, Fault, Key, Read, Remainder, Remedy};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use crate::cluster::Defect::{self, *};
-use crate::cluster::{Class, Effect};
+use crate::cluster::{Class, Cluster, Effect};
 use crate::gateway::{Gateway, calendar_ms, origin};
 use crate::page::{Page, SECOND};
 use crate::rules::after;
@@ -280,7 +281,7 @@ fn the_only_node_that_the_gateway_of_the_travellers_reaches_is_no_spare_until_it
     for second in 0..15 {
         visit(&mut page, second, false);
     }
-    assert_eq!((page.status().may_fail(), page.status().relied_on()), (Some(0), vec![2]));
+    assert_eq!((page.status().may_fail(), page.status().bottleneck()), (Some(0), vec![2]));
     assert_eq!(page.status().remainder(2), Some(Remainder::TravellersUnserved));
 
     page.gateways[1].restart(&page.cluster, page.now);
@@ -292,4 +293,81 @@ fn the_only_node_that_the_gateway_of_the_travellers_reaches_is_no_spare_until_it
     page.cluster.defects.pop();
     page.pass(5);
     assert_eq!(page.status().may_fail(), Some(1));
+}
+
+/// Regression test: the node became "safe to stop" while that gateway was restarting.
+#[test]
+fn what_the_travellers_of_a_gateway_need_outlasts_its_record_by_ten_minutes() {
+    let mut page = night_with(&[Some(HiddenFrom(1)), Some(HiddenFrom(1)), None]);
+    for second in 0..30 {
+        visit(&mut page, second, false);
+    }
+
+    page.gateways[1].is_running = false;
+    let is_spare = [590, 20].map(|seconds| {
+        page.pass(seconds);
+        page.status().without(2).is_some()
+    });
+    assert_eq!(is_spare, [false, true]);
+}
+
+/// Regression test: "2 may fail" while that gateway reached two of five nodes, one of which failed bookings.
+#[test]
+fn fewer_nodes_may_fail_than_take_the_bookings_of_the_gateway_that_travellers_use() {
+    let failing = Requests(Class::Bookings, Effect::Fail, 100);
+    for (size, hidden, failing_nodes, may_fail) in
+        [(5, 2, 0, 2), (5, 3, 0, 1), (5, 4, 0, 0), (5, 3, 1, 0), (5, 2, 1, 1), (7, 4, 0, 2), (7, 4, 1, 1), (4, 3, 0, 0)]
+    {
+        let mut page = Page::open(Cluster::new(size), 0, Timestamp::from_millis(1_000));
+        page.is_night = true;
+        page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+        page.pass(20);
+
+        page.cluster.defects.extend((0..hidden).map(|node| (node, HiddenFrom(1))));
+        page.cluster.defects.extend((hidden..hidden + failing_nodes).map(|node| (node, failing)));
+        for _ in 0..40 {
+            page.gateways[1].book(&page.cluster, 0, page.now);
+            page.pass(1);
+        }
+        assert_eq!(page.status().may_fail(), Some(may_fail), "{hidden} of {size} hidden, {failing_nodes} failing");
+    }
+}
+
+/// Regression test: "One may fail", because a node with a problem was not taken for one that travellers need.
+#[test]
+fn a_gateway_relies_on_the_node_that_serves_its_travellers_even_if_that_has_a_problem_too() {
+    let mut page =
+        night_with(&[Some(HiddenFrom(1)), Some(HiddenFrom(1)), Some(Requests(Class::Checks, Effect::Fail, 50))]);
+    for second in 0..40 {
+        visit(&mut page, second, false);
+        assert!(second < 15 || page.gateways[1].status().is_last_resort(2), "at {second} s");
+    }
+}
+
+#[test]
+fn the_only_node_of_a_gateway_stays_needed_when_it_is_taken_out_of_service_unless_the_others_have_returned() {
+    for is_repaired in [false, true] {
+        let mut page = night_with(&[Some(HiddenFrom(1)), Some(HiddenFrom(1)), None]);
+        for second in 0..20 {
+            visit(&mut page, second, false);
+        }
+
+        if is_repaired {
+            page.cluster.defects.clear();
+            page.gateways[1].restart(&page.cluster, page.now);
+        }
+        page.pass(20);
+        page.gateways[1].out_of_service = vec![2];
+        page.pass(5);
+        assert_eq!(page.gateways[1].status().is_last_resort(2), !is_repaired);
+    }
+}
+
+#[test]
+fn a_gateway_does_not_count_on_a_node_that_cannot_pass_bookings_on_to_the_leader() {
+    let mut page = night_with(&[None, Some(CutFrom(0)), Some(HiddenFrom(1))]);
+    for second in 0..20 {
+        visit(&mut page, second, false);
+    }
+    assert!(page.gateways[1].status().is_last_resort(0));
 }

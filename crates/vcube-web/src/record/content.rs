@@ -7,8 +7,9 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use failover::Timestamp;
+use monitor::{FAILING_IS_FORGOTTEN_AFTER, ReliedOn};
 use serde::{Deserialize, Serialize};
-use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, Storage};
+use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, RESUMED_WITHIN_MS, Storage};
 
 use crate::attempts::Attempts;
 use anchor::Anchor;
@@ -55,9 +56,9 @@ pub struct Head {
     last_booking: Option<u64>,
     /// Entries that ended before this time were dropped, so it no longer counts as watched.
     kept_from: u64,
-    /// The addresses of the nodes that travellers fall back on. Earlier versions do not say.
+    /// The addresses of each group of nodes that travellers rely on. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    last_resorts: Vec<String>,
+    relied_on: Vec<Vec<String>>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -149,13 +150,16 @@ impl Content {
         self.listed.iter().map(|place| self.head.machines[*place].id.clone()).collect()
     }
 
-    /// Takes the positions of the nodes that travellers fall back on.
-    pub fn note_last_resorts(&mut self, nodes: &[usize]) {
-        self.head.last_resorts = nodes.iter().map(|node| self.address_of(*node).clone()).collect();
+    /// Takes groups of positions in the list.
+    pub fn note_reliance(&mut self, groups: &ReliedOn) {
+        let address = |node: &usize| self.head.machines[self.listed[*node]].address.clone();
+        self.head.relied_on = groups.iter().map(|group| group.iter().map(address).collect()).collect();
     }
 
-    fn address_of(&self, node: usize) -> &String {
-        &self.head.machines[self.listed[node]].address
+    /// Returns those groups, with the `position` of each address that has one.
+    fn relied_on(&self, position: impl Fn(&String) -> Option<usize>) -> ReliedOn {
+        let groups = self.head.relied_on.iter().map(|group| BTreeSet::from_iter(group.iter().filter_map(&position)));
+        groups.filter(|group| !group.is_empty()).collect()
     }
 
     pub fn last_booking(&self) -> Option<u64> {
@@ -183,21 +187,19 @@ impl Content {
 
     /// Returns what a run that watches these `nodes` from now on continues.
     pub fn last_run(&self, nodes: &[Machine], now_ms: u64, now: Timestamp) -> LastRun {
-        let Head { machines, open, watched_until, last_resorts, .. } = &self.head;
-        let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
-        if now_ms.abs_diff(*watched_until) >= status_record::RESUMED_WITHIN_MS {
-            return LastRun { open: Vec::new(), last_resorts: Vec::new(), ended };
-        }
-
+        let Head { machines, open, watched_until, .. } = &self.head;
         let position = |address: &String| nodes.iter().position(|node| node.address == *address);
         let listed = |entry: &Entry| {
             let nodes = entry.nodes.iter().filter_map(|place| position(&machines.get(*place)?.address)).collect();
             Entry { nodes, ..entry.clone() }
         };
+
+        let paused_ms = now_ms.abs_diff(*watched_until);
+        let is_remembered = Duration::from_millis(paused_ms) < FAILING_IS_FORGOTTEN_AFTER;
         LastRun {
-            open: open.iter().map(listed).collect(),
-            last_resorts: last_resorts.iter().filter_map(position).collect(),
-            ended,
+            open: if paused_ms < RESUMED_WITHIN_MS { open.iter().map(listed).collect() } else { Vec::new() },
+            relied_on: if is_remembered { self.relied_on(position) } else { ReliedOn::new() },
+            ended: now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until))),
         }
     }
 
@@ -251,14 +253,14 @@ impl Content {
             .range(..start)
             .rev()
             .filter(|entry| entry.kind.is_of_bookings() || matches!(entry.kind, Kind::Watched | Kind::Unchecked));
-        let is_last_resort = |node: &usize| self.head.last_resorts.contains(self.address_of(*node));
+        let position = |address: &String| self.listed.iter().position(|at| self.head.machines[*at].address == *address);
         Page {
             format: FORMAT,
             edition: self.edition,
             keys: self.keys.clone(),
             storage: self.storage,
             last_booking: self.head.last_booking,
-            last_resorts: (0..self.listed.len()).filter(is_last_resort).collect(),
+            relied_on: self.relied_on(position),
             open: open.map(|entry| Entry { ended: None, ..self.published(entry) }).collect(),
             ended: self.ended.range(start..end).map(|entry| self.published(entry)).collect(),
             first: self.first + start as u64,
