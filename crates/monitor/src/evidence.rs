@@ -1,5 +1,6 @@
 //! How one node answers, and what it says.
 
+mod anonymity;
 mod claim;
 mod copies;
 mod dispute;
@@ -178,24 +179,6 @@ impl Evidence {
     pub fn forget_relapses(&mut self) {
         self.dropouts.relapses = Relapses::NONE;
         self.errors = Relapses::NONE;
-    }
-
-    /// Takes whether its peers miss it; `None` if they do not say. That counts while the node does not speak for itself.
-    pub fn review_peers(&mut self, is_missed: Option<bool>) {
-        self.is_impersonated = self.is_anonymous() && is_missed.unwrap_or(self.is_impersonated);
-    }
-
-    /// Returns whether it has said nothing about itself, and has not failed a request.
-    pub fn may_run_unheard(&self) -> bool {
-        self.facts.is_none_or(|facts| facts.check.is_none()) || (self.is_anonymous() && !self.was_unserved())
-    }
-
-    /// Returns whether its checks pass, and nothing shows that it is the node which answers. It may be a limiter, a proxy that
-    /// answers health checks by itself, or another service that has taken over its address.
-    pub fn is_anonymous(&self) -> bool {
-        let tells_nothing = |facts: NodeFacts| facts.quorum.is_none() && facts.term.is_none() && !facts.has_told_id;
-        self.report.is_none()
-            && self.facts.is_some_and(|facts| facts.has_passed() && (facts.is_throttled || tells_nothing(facts)))
     }
 
     /// Decides whether the node answers. A page waits long before it rules out its own connection, unless the node

@@ -104,3 +104,29 @@ fn a_node_that_its_peers_miss_is_not_brought_back_by_a_late_answer_from_before()
         assert_eq!(evidence.contact() == Contact::Lost, is_missed, "at {at} s");
     }
 }
+
+/// Regression test: a frozen node of an older backend woke, was down again for 2 s, and so became "unstable".
+#[test]
+fn a_node_that_says_nothing_about_itself_is_back_only_when_its_peers_cease_to_miss_it() {
+    let second = |second: u64| Timestamp::from_millis(second * 1_000);
+    let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+    let is_lost_at = |evidence: &mut Evidence, facts, at, is_missed| {
+        evidence.learn(facts);
+        evidence.review_peers(Some(is_missed));
+        evidence.review_contact(OnRecord::default(), second(at));
+        evidence.contact() == Contact::Lost
+    };
+
+    facts.record_check(Ok(&failover::HealthReport::default()), second(1), second(1));
+    assert!(!is_lost_at(&mut evidence, facts, 1, false));
+    for at in [5, 8, 11] {
+        facts.record_check(Err(FailureReason::TimedOut), second(at - 3), second(at));
+        is_lost_at(&mut evidence, facts, at, true);
+    }
+
+    evidence.hear(Reply::Unsupported, SLOW_FROM, true, second(12));
+    assert!(is_lost_at(&mut evidence, facts, 12, true));
+    facts.record_check(Ok(&failover::HealthReport::default()), second(13), second(13));
+    assert!(is_lost_at(&mut evidence, facts, 13, true));
+    assert!(!is_lost_at(&mut evidence, facts, 14, false));
+}
