@@ -150,6 +150,15 @@ texts! {
         records_advice =
             "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur, sans cache.",
             "This page would not see bookings fail. Check that /status.json reaches this browser, and is not cached.";
+        gateways_with_few_nodes: Counted<1> =
+            Counted {
+                one: t("La passerelle {0} a des difficultés avec certains nœuds\u{a0}: lisez son journal."),
+                many: t("Les passerelles {0} ont des difficultés avec certains nœuds\u{a0}: lisez leurs journaux."),
+            },
+            Counted {
+                one: t("Gateway {0} has trouble with some nodes: read its log."),
+                many: t("Gateways {0} have trouble with some nodes: read their logs."),
+            };
         gateways_full: Counted<1> =
             Counted { one: t("La passerelle {0} est saturée et refuse des visiteurs."), many: t("Les passerelles {0} sont saturées et refusent des visiteurs.") },
             Counted { one: t("Gateway {0} is full, and turns visitors away."), many: t("Gateways {0} are full, and turn visitors away.") };

@@ -71,9 +71,6 @@ texts! {
         bottleneck: Template<1> =
             t("Une passerelle ne peut compter que sur {0}."),
             t("A gateway can count only on {0}.");
-        bottleneck_advice =
-            "Le journal de cette passerelle dit ce qui ne va pas avec les autres nœuds.",
-            "The log of that gateway says what is wrong with the other nodes.";
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

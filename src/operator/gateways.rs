@@ -27,6 +27,8 @@ pub(crate) struct GatewayTrouble {
     /// This browser cannot reach them.
     pub lost: Vec<String>,
     pub without_nodes: Vec<String>,
+    /// Their travellers depend on a few nodes. That is news only if the nodes themselves leave more of a margin.
+    pub with_few_nodes: Vec<String>,
     /// They have no connection left for some visitors.
     pub full: Vec<String>,
     /// They list other nodes than the gateway that reports, or the same in another order.

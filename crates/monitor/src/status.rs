@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use failover::{FailureReason, Maintenance, Timestamp};
 
 use crate::policy::TRAILING_ENTRIES;
-use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
+use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, ReliedOn, Sight, Subject, TwoLeaders};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -161,7 +161,7 @@ pub struct Status {
     /// Bookings keep stopping or failing, so nothing can be spared in between.
     pub stops_recur: bool,
     /// What travellers need of the nodes that run, whatever the majority.
-    pub relied_on: crate::ReliedOn,
+    pub relied_on: ReliedOn,
     /// See [`crate::Recorded::was_last_stop_at_gateway`].
     pub(crate) was_last_stop_at_gateway: bool,
     /// A stop has ended, and no booking has shown that yet.

@@ -23,8 +23,7 @@ pub struct History {
     pub reached_elsewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
-    /// The groups of nodes that travellers rely on, each with when its gateway last answered if it no longer does.
-    pub relied_on: Vec<(Vec<String>, Option<u64>)>,
+    pub relied_on: Vec<Reliance>,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -39,6 +38,15 @@ pub struct History {
     pub complete_from: u64,
     /// How far these times are ahead of the browser's clock.
     pub ahead_ms: i64,
+}
+
+/// The travellers of a gateway need at least one of some nodes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reliance {
+    pub gateway: String,
+    pub nodes: Vec<String>,
+    /// When the gateway last answered, if it no longer does.
+    pub unheard_since: Option<u64>,
 }
 
 impl History {
@@ -77,7 +85,8 @@ impl History {
         let mut relied_on = Vec::new();
         for (replica, witness) in replicas.iter().zip(&witnesses) {
             let unheard_since = replica.is_lost().then_some(witness.heard_at);
-            relied_on.extend(replica.relied_on(machines).map(|group| (group, unheard_since)));
+            let reliance = |nodes| Reliance { gateway: replica.origin.clone(), nodes, unheard_since };
+            relied_on.extend(replica.relied_on(machines).map(reliance));
         }
 
         let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);

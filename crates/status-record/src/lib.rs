@@ -54,7 +54,7 @@ mod witness;
 pub use cause::{cause_of, reason_of};
 pub use clock::{Adjustment, Agreement, Reading, RecordClock};
 pub use format::{CLOCK_HEADER, Entry, FORMAT, MOST_NOTABLE, PATH, Page, Storage};
-pub use history::History;
+pub use history::{History, Reliance};
 pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source};
 pub use positions::Positions;
 pub use recorder::{Moment, Recorder};

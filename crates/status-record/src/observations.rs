@@ -3,13 +3,11 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{
-    Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, ReliedOn, Scope, Status,
-};
+use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, Scope, Status};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
-use crate::{History, Incident, Kind, OPEN, Positions, Spans};
+use crate::{History, Incident, Kind, OPEN, Positions, Reliance, Spans};
 
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
@@ -47,7 +45,9 @@ impl History {
         }
 
         experience.once_blamed.extend(self.undecided_blames(now_ms).flat_map(|one| positions.of_subject(one)));
-        experience.relied_on = self.still_relied_on(keys, now_ms);
+        let listed =
+            |one: &Reliance| BTreeSet::from_iter((0..keys.len()).filter(|node| one.nodes.contains(&keys[*node])));
+        experience.relied_on = self.reliances(now_ms).map(listed).filter(|group| !group.is_empty()).collect();
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
@@ -104,13 +104,18 @@ impl History {
         site.iter().filter(|node| troubled.contains(node) && !keys.contains(node)).cloned().collect()
     }
 
+    /// Returns the origins of the gateways whose travellers depend on a few nodes.
+    pub fn gateways_with_few_nodes(&self, browser_ms: u64) -> Vec<String> {
+        let reliances = self.reliances(browser_ms.saturating_add_signed(self.ahead_ms));
+        let mut origins: Vec<String> = reliances.map(|one| one.gateway.clone()).collect();
+        origins.dedup();
+        origins
+    }
+
     /// A gateway that has ceased to answer may be restarting, or out of this page's reach. Its travellers need what they did before.
-    fn still_relied_on(&self, keys: &[String], now_ms: u64) -> ReliedOn {
-        let is_recent = |at: u64| Duration::from_millis(now_ms.saturating_sub(at)) < FAILING_IS_FORGOTTEN_AFTER;
-        let recent = self.relied_on.iter().filter(|(_, unheard_since)| unheard_since.is_none_or(is_recent));
-        let listed =
-            |group: &[String]| BTreeSet::from_iter((0..keys.len()).filter(|node| group.contains(&keys[*node])));
-        recent.map(|(group, _)| listed(group)).filter(|group| !group.is_empty()).collect()
+    fn reliances(&self, now_ms: u64) -> impl Iterator<Item = &Reliance> {
+        let is_recent = move |at: u64| Duration::from_millis(now_ms.saturating_sub(at)) < FAILING_IS_FORGOTTEN_AFTER;
+        self.relied_on.iter().filter(move |one| one.unheard_since.is_none_or(is_recent))
     }
 
     /// Compares the nodes that the gateways watch now with those that have these `keys`.

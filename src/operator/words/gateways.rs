@@ -21,6 +21,7 @@ impl GatewayTrouble {
         let sentences = [
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
+            say(text.gateways_with_few_nodes, &self.with_few_nodes).filter(|_| !status.bottleneck().is_empty()),
             say(text.gateways_full, &self.full),
             stopped.map(|host| record().stopped_at_gateway.fill([&host])),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
@@ -100,6 +101,16 @@ mod tests {
             withholding: vec!["https://e".into()],
             ..GatewayTrouble::default()
         }
+    }
+
+    #[test]
+    fn a_gateway_with_few_nodes_is_named_only_if_that_lowers_the_margin() {
+        let trouble = GatewayTrouble { with_few_nodes: vec!["https://b".into()], ..GatewayTrouble::default() };
+        let sentences = [well(3), with_dead(3, &[0])].map(|mut status| {
+            status.relied_on = [[2].into()].into();
+            english(|| trouble.sentence(&status).unwrap_or_default())
+        });
+        assert_eq!(sentences, ["Gateway b has trouble with some nodes: read its log.", ""]);
     }
 
     /// Regression test: the page said that everything was working, while bookings failed at that gateway.

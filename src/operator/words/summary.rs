@@ -96,9 +96,6 @@ pub fn explanation(status: &Status) -> String {
         sentences.push(cannot_load(*read).to_owned());
     }
     sentences.extend(statements(status).into_iter().skip(said));
-    if !status.bottleneck().is_empty() {
-        sentences.push(problems().bottleneck_advice.to_owned());
-    }
     if status.has_unidentified_voter() {
         sentences.push(problems().one_still_runs.to_owned());
     }

@@ -261,11 +261,11 @@ fn more_than_two_cut_links_share_a_sentence() {
 }
 
 #[test]
-fn the_nodes_that_a_gateway_depends_on_are_named_with_where_to_look() {
+fn the_nodes_that_a_gateway_depends_on_are_named_and_not_to_be_stopped() {
     let mut status = well(3);
     status.relied_on = [[2].into()].into();
 
     let [title, _, explanation, _] = told(&status);
     assert_eq!(title, "Bookings continue. A gateway can count only on node 2.");
-    assert!(explanation.contains("Do not stop node 2. The log of that gateway says"), "{explanation}");
+    assert!(explanation.ends_with("Do not stop node 2."), "{explanation}");
 }
