@@ -95,7 +95,12 @@ impl Status {
 
     /// Returns the nodes in service that travellers depend on, if that leaves less of a margin than the majority does.
     pub fn bottleneck(&self) -> Vec<usize> {
-        let narrow = self.relied_on.iter().filter(|group| Some(group.len()) <= self.tolerance(&[]));
+        if self.relied_on.is_empty() {
+            return Vec::new();
+        }
+
+        let tolerance = self.tolerance(&[]);
+        let narrow = self.relied_on.iter().filter(|group| Some(group.len()) <= tolerance);
         let nodes: BTreeSet<usize> = narrow.flatten().copied().collect();
         nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
     }
@@ -154,6 +159,25 @@ pub fn still_running(groups: &ReliedOn, nodes: &[NodeStatus]) -> ReliedOn {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_that_travellers_rely_on_is_needed_at_each_of_its_addresses() {
+        let well = NodeStatus { is_member: true, is_dependable: true, ..NodeStatus::default() };
+        let again = Problem {
+            key: Key::Misconfigured(3),
+            fault: Fault::SameAs(2),
+            recorded_as: Fault::SameAs(2),
+            since: failover::Timestamp::ZERO,
+            is_exact: true,
+            is_confirmed: true,
+            is_relapse: false,
+            clearing_since: None,
+        };
+        let nodes = vec![well.clone(), well.clone(), well, NodeStatus::default()];
+        let status =
+            Status { nodes, problems: vec![again], size: 3, relied_on: [[2].into()].into(), ..Status::default() };
+        assert_eq!(status.not_spare(), [2, 3]);
+    }
 
     #[test]
     fn an_unlisted_node_is_no_spare_and_may_be_a_listed_one_that_is_lost() {

@@ -265,6 +265,11 @@ impl Status {
         self.leader.filter(|leader| leader.leads).map(|leader| leader.node)
     }
 
+    /// Returns the link over which a node passes bookings on, with the lower position first.
+    pub(crate) fn link_to_leader(&self, node: usize) -> Option<(usize, usize)> {
+        self.leading().map(|leader| (node.min(leader), node.max(leader)))
+    }
+
     /// Returns whether bookings have stopped because the nodes that reach each other are no majority.
     pub fn is_quorum_lost(&self) -> bool {
         self.is_stopped() && (self.short_of_majority() > 0 || self.nodes.iter().any(|node| node.lacks_majority))

@@ -60,6 +60,7 @@ pub use positions::Positions;
 pub use recorder::{Moment, Recorder};
 pub use recurrence::listed;
 pub use replica::{Machines, Replica};
-pub use resumption::{LastRun, RESUMED_WITHIN_MS, resume, resume_recorder};
+use resumption::RESUMED_WITHIN_MS;
+pub use resumption::{LastRun, resume, resume_recorder};
 pub use spans::{OPEN, Spans};
 pub use timeline::Timeline;

@@ -114,8 +114,7 @@ impl History {
 
     /// A gateway that has ceased to answer may be restarting, or out of this page's reach. Its travellers need what they did before.
     fn reliances(&self, now_ms: u64) -> impl Iterator<Item = &Reliance> {
-        let is_recent = move |at: u64| Duration::from_millis(now_ms.saturating_sub(at)) < FAILING_IS_FORGOTTEN_AFTER;
-        self.relied_on.iter().filter(move |one| one.unheard_since.is_none_or(is_recent))
+        self.relied_on.iter().filter(move |one| one.unheard_since.is_none_or(|at| is_remembered(at, now_ms)))
     }
 
     /// Compares the nodes that the gateways watch now with those that have these `keys`.
@@ -137,10 +136,7 @@ impl History {
         let blames = self.incidents.iter().filter(|one| matches!(one.kind, Kind::Unstable | Kind::FailingCalls));
         blames.filter(move |one| match one.ended {
             None => !self.is_recent(now_ms),
-            Some(end) => {
-                let age = Duration::from_millis(now_ms.saturating_sub(end));
-                one.may_go_on && age < FAILING_IS_FORGOTTEN_AFTER && is_latest(one)
-            }
+            Some(end) => one.may_go_on && is_remembered(end, now_ms) && is_latest(one),
         })
     }
 
@@ -167,6 +163,11 @@ impl History {
             is_watched && !troubled.contains(&keys[*node])
         })
     }
+}
+
+/// Returns whether what travellers met with at this time still counts.
+fn is_remembered(at_ms: u64, now_ms: u64) -> bool {
+    Duration::from_millis(now_ms.saturating_sub(at_ms)) < FAILING_IS_FORGOTTEN_AFTER
 }
 
 fn fails_at(failures: &Incident) -> FailsAt {

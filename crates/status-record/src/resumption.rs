@@ -1,8 +1,8 @@
 //! What a gateway takes from its own record when it begins another run. Its checks find most problems again within seconds, but not
 //! those that only travellers meet with, that come and go, or that a dead node hides.
 
-use failover::Timestamp;
-use monitor::{Failing, Ledger, Monitor, ReliedOn};
+use failover::{Duration, Timestamp};
+use monitor::{FAILING_IS_FORGOTTEN_AFTER, Failing, Ledger, Monitor, ReliedOn};
 
 use crate::cause::{failing_named, read_named};
 use crate::{Entry, Incident, Kind, Recorder};
@@ -10,11 +10,25 @@ use crate::{Entry, Incident, Kind, Recorder};
 /// After a longer pause, no entry is continued.
 pub const RESUMED_WITHIN_MS: u64 = 60_000;
 
-/// What was so at the end of the last run, as far as it still counts. The nodes are positions in the new list.
+/// What was so at the end of the last run. The nodes are positions in the new list.
 pub struct LastRun {
     pub open: Vec<Entry>,
     pub relied_on: ReliedOn,
     pub ended: Timestamp,
+}
+
+impl LastRun {
+    /// Returns what still counts after a `pause`.
+    #[must_use]
+    pub fn after(mut self, pause: Duration) -> Self {
+        if pause >= Duration::from_millis(RESUMED_WITHIN_MS) {
+            self.open.clear();
+        }
+        if pause >= FAILING_IS_FORGOTTEN_AFTER {
+            self.relied_on.clear();
+        }
+        self
+    }
 }
 
 /// Returns the monitor and the ledger for so many `nodes`.

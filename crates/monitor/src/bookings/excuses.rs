@@ -74,9 +74,7 @@ pub fn is_gone(index: usize, status: &Status) -> bool {
 pub fn has_other_problem(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return true };
 
-    // A follower passes bookings on to its leader.
-    let link_to_leader = status.leading().map(|leader| (index.min(leader), index.max(leader)));
-    if link_to_leader.is_some_and(|link| status.failing_links.contains(&link)) {
+    if status.link_to_leader(index).is_some_and(|link| status.failing_links.contains(&link)) {
         return true;
     }
 

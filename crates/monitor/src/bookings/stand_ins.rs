@@ -22,7 +22,7 @@ pub struct StandIns {
     choice: Choice,
     /// When a traveller was last served through this gateway.
     used_at: Option<Timestamp>,
-    /// The last few nodes that were fit, and those that have served since none has been. Each has the time of its last use.
+    /// While no node is fit: the last few that were, and those that have served since. Each has the time of its last use.
     remaining: BTreeMap<usize, Timestamp>,
     /// For each node: when another last failed a booking that it then served.
     bookings: BTreeMap<usize, Timestamp>,
@@ -30,8 +30,14 @@ pub struct StandIns {
     last_taker: Option<usize>,
     /// The steps whose last read was served by a node that was out of service.
     reads: BTreeMap<Step, FallbackRead>,
-    /// What travellers needed when an earlier run ended, and that time. The record does not say why.
-    inherited: (ReliedOn, Timestamp),
+    inherited: Inherited,
+}
+
+/// What travellers needed when an earlier run ended. The record does not say why.
+#[derive(Debug, Default)]
+struct Inherited {
+    groups: ReliedOn,
+    ended: Timestamp,
 }
 
 /// Where travellers can turn, by the last status.
@@ -62,16 +68,18 @@ impl StandIns {
         if !groups.is_empty() {
             self.note_use(at);
         }
-        self.inherited = (groups, at);
+        self.inherited = Inherited { groups, ended: at };
     }
 
     /// Takes the status by which the following requests are judged.
     pub fn follow(&mut self, status: &Status) {
-        self.choice = Choice::of(status);
-        if !self.choice.is_narrow {
-            self.remaining.clear();
-        } else if !self.choice.fit.is_empty() {
-            self.remaining = self.choice.fit.iter().filter_map(|node| Some((*node, self.used_at?))).collect();
+        let before = std::mem::replace(&mut self.choice, Choice::of(status));
+        if !self.choice.is_exhausted() {
+            return self.remaining.clear();
+        }
+
+        if let Some(used_at) = self.used_at.filter(|_| before.is_narrow) {
+            self.remaining.extend(before.fit.into_iter().map(|node| (node, used_at)));
         }
         self.remaining.retain(|node, _| status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Lost));
     }
@@ -93,7 +101,7 @@ impl StandIns {
         if std::mem::replace(&mut self.last_taker, taker) != taker {
             self.bookings.retain(|_, at| now.since(*at) <= BOOKING_COUNTS_FOR);
         }
-        self.inherited.0.retain(|group| group.contains(&node));
+        self.inherited.groups.retain(|group| group.contains(&node));
         self.note_served(node, now);
     }
 
@@ -110,7 +118,7 @@ impl StandIns {
 
     fn note_served(&mut self, node: usize, now: Timestamp) {
         self.note_use(now);
-        if self.choice.fit.is_empty() && self.choice.is_narrow {
+        if self.choice.is_exhausted() {
             self.remaining.insert(node, now);
         }
     }
@@ -125,17 +133,15 @@ impl StandIns {
             read.was_needed |= fails_elsewhere && now.since(read.at) <= BOOKING_COUNTS_FOR;
         }
 
-        let Choice { is_known, fit, out_of_service, .. } = &self.choice;
-        let (inherited, ended) = &mut self.inherited;
+        let Choice { is_known, fit, is_narrow, out_of_service } = &self.choice;
+        let Inherited { groups: inherited, ended } = &mut self.inherited;
         inherited.retain(|group| is_recent(*ended) && (!is_known || fit.is_empty() || group.is_subset(out_of_service)));
         let mut groups = inherited.clone();
 
-        let alone = |node: usize| BTreeSet::from([node]);
-        groups.extend(self.stand_ins(now).filter(|node| out_of_service.contains(node)).map(alone));
-        if fit.is_empty() {
-            // One that is not fit cannot take the place of another.
-            groups.extend(self.remaining.keys().copied().map(alone));
-        } else if !self.remaining.is_empty() {
+        // One that is not fit cannot take the place of another.
+        let stand_ins = self.stand_ins(now).filter(|node| out_of_service.contains(node));
+        groups.extend(stand_ins.chain(self.remaining.keys().copied()).map(|node| BTreeSet::from([node])));
+        if *is_narrow && !fit.is_empty() && self.used_at.is_some_and(is_recent) {
             groups.insert(fit.clone());
         }
         groups
@@ -163,14 +169,18 @@ impl Choice {
             out_of_service: BTreeSet::from_iter(status.nodes_where(NodeStatus::is_out_of_service)),
         }
     }
+
+    /// Returns whether travellers have only nodes with a problem, although the cluster has a majority.
+    fn is_exhausted(&self) -> bool {
+        self.is_narrow && self.fit.is_empty()
+    }
 }
 
 fn is_fit(index: usize, status: &Status) -> bool {
     let node = &status.nodes[index];
-    let link_to_leader = status.leading().map(|leader| Key::Link(index.min(leader), index.max(leader)));
     let serves = node.is_member
         && node.contact.answers_well()
         && node.problems.iter().all(|problem| problem.key == Key::Slow(index))
-        && link_to_leader.is_none_or(|link| status.problem(link).is_none());
+        && status.link_to_leader(index).is_none_or(|(one, other)| status.problem(Key::Link(one, other)).is_none());
     !node.is_out_of_service() && (serves || node.contact == Contact::Unchecked)
 }

@@ -92,10 +92,10 @@ impl Gateway {
         }
     }
 
-    /// Begins another run. It keeps its record, and continues what that had open less than a minute ago.
+    /// Begins another run. It keeps its record, and continues what still counts of that.
     pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
-        let open = if now.since(self.reviewed) < 60 * SECOND { self.publish(&keys(cluster)).open } else { Vec::new() };
-        let last_run = LastRun { open, relied_on: self.status().relied_on.clone(), ended: self.reviewed };
+        let (open, relied_on) = (self.publish(&keys(cluster)).open, self.status().relied_on.clone());
+        let last_run = LastRun { open, relied_on, ended: self.reviewed }.after(now.since(self.reviewed));
         let (monitor, mut ledger) = status_record::resume(&last_run, cluster.nodes().len(), now);
         if let Some(at) = self.ledger.succeeded_here_at() {
             ledger.resume_success(at);

@@ -452,21 +452,3 @@ fn changes_of_the_leader_excuse_only_the_failures_around_them() {
     };
     assert_eq!([blamed(|_| true), blamed(|at| matches!(at % 8, 0 | 6 | 7))], [vec![2], vec![]]);
 }
-
-#[test]
-fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minutes_if_no_other_takes_one() {
-    let mut page = after(0, &[]);
-    page.set_maintenance(2, true);
-    page.pass(2);
-
-    for (first, taker, expected) in
-        [(Outcome::Failed, 2, vec![2]), (Outcome::Unavailable, 2, vec![]), (Outcome::Failed, 1, vec![])]
-    {
-        let mut ledger = Ledger::default();
-        blamed_after(&mut ledger, &page, (1, 1), &[(0, first), (taker, Outcome::Succeeded)]);
-        blamed_after(&mut ledger, &page, (9, 9), &[(2, Outcome::Succeeded)]);
-        let stand_ins =
-            [10, 32, 602].map(|at| Vec::from_iter(ledger.review(second(at)).relied_on.into_iter().flatten()));
-        assert_eq!(stand_ins, [expected.clone(), expected, vec![]], "{first:?}, then node {taker}");
-    }
-}

@@ -24,6 +24,7 @@ mod reads;
 mod reports;
 mod rules;
 mod schedule;
+mod stand_ins;
 mod story;
 mod trial;
 mod visitors;

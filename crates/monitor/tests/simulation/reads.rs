@@ -5,15 +5,14 @@ use monitor::{
     ReadOutcome, Status, Step,
 };
 
-use crate::cluster::Defect::{self, CannotReach, Killed};
-use crate::cluster::{Class, Effect};
+use crate::cluster::Defect::{CannotReach, Killed};
 use crate::ledger::{blamed_after, second};
 use crate::observer::Observer;
 use crate::page::Page;
 use crate::rules::after;
 
 /// Ends a read that one and the same traveller has begun in this second.
-fn count(ledger: &mut Ledger, page: &Page, at: u64, (node, kind, outcome): (usize, Read, ReadOutcome)) {
+pub fn count(ledger: &mut Ledger, page: &Page, at: u64, (node, kind, outcome): (usize, Read, ReadOutcome)) {
     ledger.count_read(
         node,
         ReadAttempt { kind: Step::Load(kind), order: 0, began: second(at), outcome },
@@ -241,68 +240,4 @@ fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
         ledger.count_read(0, failed, page.status(), second(at));
     }
     assert!(ledger.review(second(30)).failing_nodes.is_empty());
-}
-
-#[test]
-fn a_node_that_is_out_of_service_is_needed_for_ten_minutes_after_it_has_served_a_read_that_another_fails() {
-    let mut page = after(0, &[]);
-    page.set_maintenance(2, true);
-    page.pass(2);
-
-    for (served, stand_ins) in [(Read::Departures, vec![]), (Read::Seats, vec![2])] {
-        let mut ledger = Ledger::default();
-        ledger.count(&[], page.status(), second(0));
-        count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
-        count(&mut ledger, &page, 5, (0, Read::Seats, ReadOutcome::Unanswered));
-        let mut needed_at = |at| {
-            ledger.count(&[], page.status(), second(at));
-            Vec::from_iter(ledger.review(second(at)).relied_on.into_iter().flatten())
-        };
-        assert_eq!([6, 600, 601].map(&mut needed_at), [stand_ins.clone(), stand_ins, vec![]]);
-    }
-}
-
-/// Regression test: it was "safe to stop" while the gateway of the travellers reached no other node.
-#[test]
-fn a_node_that_is_out_of_service_is_a_stand_in_when_it_serves_a_gateway_at_which_all_others_have_a_problem() {
-    let hanging = Defect::Requests(Class::All, Effect::Hang, 100);
-    for (defect, troubled) in [Defect::Hidden, Defect::Erring, hanging].into_iter().flat_map(|one| [(one, 1), (one, 2)])
-    {
-        let mut page = after(0, &[]);
-        page.gateways[0].out_of_service = vec![2];
-        page.is_night = true;
-        page.cluster.defects.extend((0..troubled).map(|node| (node, defect)));
-        page.pass(20);
-        assert!(!page.gateways[0].status().is_last_resort(2), "nobody has used it");
-
-        page.gateways[0].read(&page.cluster, 2, Read::Seats, 0, page.now);
-        page.pass(2);
-        assert_eq!(page.gateways[0].status().is_last_resort(2), troubled == 2, "{defect:?}");
-    }
-}
-
-/// Regression test: it was "safe to stop" after a restart of the gateway, until the next traveller tried.
-#[test]
-fn a_stand_in_outlasts_restarts_of_its_gateway_until_another_node_takes_a_booking() {
-    let mut page = after(0, &[]);
-    page.gateways[0].out_of_service = vec![2];
-    page.is_night = true;
-    page.cluster.defects.extend([0, 1].map(|node| (node, Defect::Requests(Class::Bookings, Effect::Fail, 100))));
-    page.pass(5);
-
-    let is_needed_after = |page: &mut Page, seconds| {
-        page.pass(seconds);
-        page.gateways[0].status().is_last_resort(2)
-    };
-    page.gateways[0].book(&page.cluster, 0, page.now);
-    assert!(is_needed_after(&mut page, 2));
-
-    for seconds in [1, 1, 120] {
-        page.gateways[0].restart(&page.cluster, page.now);
-        assert!(is_needed_after(&mut page, seconds));
-    }
-
-    page.cluster.defects.clear();
-    page.gateways[0].book(&page.cluster, 0, page.now);
-    assert!(!is_needed_after(&mut page, 2));
 }

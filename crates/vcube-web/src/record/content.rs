@@ -7,9 +7,9 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{FAILING_IS_FORGOTTEN_AFTER, ReliedOn};
+use monitor::ReliedOn;
 use serde::{Deserialize, Serialize};
-use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, RESUMED_WITHIN_MS, Storage};
+use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, Storage};
 
 use crate::attempts::Attempts;
 use anchor::Anchor;
@@ -194,13 +194,9 @@ impl Content {
             Entry { nodes, ..entry.clone() }
         };
 
-        let paused_ms = now_ms.abs_diff(*watched_until);
-        let is_remembered = Duration::from_millis(paused_ms) < FAILING_IS_FORGOTTEN_AFTER;
-        LastRun {
-            open: if paused_ms < RESUMED_WITHIN_MS { open.iter().map(listed).collect() } else { Vec::new() },
-            relied_on: if is_remembered { self.relied_on(position) } else { ReliedOn::new() },
-            ended: now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until))),
-        }
+        let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
+        let last_run = LastRun { open: open.iter().map(listed).collect(), relied_on: self.relied_on(position), ended };
+        last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
     }
 
     pub fn confirm_saved(&mut self, below: u64) {
