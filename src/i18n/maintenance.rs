@@ -103,6 +103,9 @@ texts! {
         unknown: Template<1> =
             t("Le cluster n’a pas confirmé le changement. La ligne du {0} indique ce qu’il en est."),
             t("The cluster has not confirmed the change. The row of {0} shows how it stands.");
+        still_pending: Template<1> =
+            t("Le cluster n’a pas encore répondu au dernier changement du {0}. Réessayez dans quelques secondes."),
+            t("The cluster has yet to answer the last change of {0}. Try again in a few seconds.");
         needs_majority =
             "Ce changement attend une majorité. Démarrez d’abord les nœuds arrêtés\u{a0}: même en maintenance, ils comptent.",
             "This change waits for a majority. First start the nodes that are stopped: they count even when out of service.";

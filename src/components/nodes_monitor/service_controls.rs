@@ -136,6 +136,11 @@ impl ServiceControls {
     /// Handles the button of a row. Returning a node needs no confirmation.
     pub fn press(self, index: usize, takes_out: bool) {
         let Some(node) = self.cluster.node(index) else { return };
+        // The row may show a change before its answer has come. A repetition of it could overtake the next one.
+        if untrack(|| self.is_pending(index)) {
+            return self.notices.info(maintenance().still_pending.fill([&node_name(index)]));
+        }
+
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
         // Without its id, there is nothing to confirm, but a node that is needed is still refused.
         let is_named = untrack(|| self.operator.id_in_cluster(index)).is_some();

@@ -280,3 +280,29 @@ async fn a_hidden_page_alerts_of_a_cut_and_of_the_stop_that_a_second_one_causes(
         browser.wait_for(words, &told).await;
     }
 }
+
+/// Regression test: the button did nothing, and said nothing.
+#[tokio::test]
+async fn a_node_cannot_be_returned_before_the_cluster_has_answered_that_it_is_out_and_the_page_says_so() {
+    const HOLD_ANSWERS_TO_PUT: &str = "
+        const send = window.fetch, held = new Promise(release => window.release = release);
+        window.fetch = async (request, ...rest) => {
+            const response = await send(request, ...rest);
+            if (request.method === 'PUT') { window.isHeld = true; await held; }
+            return response;
+        };";
+    let world = operator_of(ClusterOptions::default()).await;
+    let (browser, follower) = (&world.browser, (world.cluster.wait_for_leader().await.unwrap() + 1) % 3);
+    browser.run(HOLD_ANSWERS_TO_PUT).await;
+    browser.click(&row(follower, " [data-testid=node-maintenance]")).await;
+    browser.click("dialog[open] [data-testid=confirm-accept]").await;
+    browser.wait_for("the answer", "return window.isHeld").await;
+
+    browser.click("[data-testid=nodes-refresh]").await;
+    browser.click(&row(follower, " [data-testid=node-maintenance-end][aria-busy=true]")).await;
+    browser.wait_for_text("[data-testid=notice]", "has yet to answer the last change").await;
+
+    browser.run("release()").await;
+    browser.wait_for_element(&row(follower, " [data-testid=node-maintenance-end]:not([aria-busy])")).await;
+    give_back(browser, follower).await;
+}
