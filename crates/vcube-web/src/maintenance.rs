@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use failover::Role;
 use monitor::Status;
 
 use crate::node::{Health, Node};
@@ -48,7 +49,14 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
         }
     };
     let best = members().map(standing).max();
-    let is_believed = |node: &Health| Some(standing(node)) == best;
+    // A node that rejoins has a quorum before it has applied what it has missed.
+    let newest = members().filter(|node| Some(standing(node)) == best).max_by_key(|node| authority(node));
+    let is_outdated = |node: &Health| {
+        let own = &node.last_report;
+        let newest = newest.map_or(own, |newest| &newest.last_report);
+        newest.raft.last_applied > own.raft.last_applied && newest.maintenance != own.maintenance
+    };
+    let is_believed = |node: &Health| Some(standing(node)) == best && !is_outdated(node);
     let listed: BTreeSet<&String> =
         members().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
     // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
@@ -74,6 +82,12 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
         .enumerate()
         .map(|(index, node)| is_member(node) && (is_listed(index, node) || is_marked(node)))
         .collect()
+}
+
+/// The leader comes before a longer log, which may be from before a restore.
+fn authority(node: &Health) -> impl Ord + use<> {
+    let raft = &node.last_report.raft;
+    (raft.term, raft.role == Some(Role::Leader), raft.last_applied)
 }
 
 #[cfg(test)]
@@ -157,6 +171,27 @@ mod tests {
         let behind = || Health::after(&[Some(json!({ "nodeId": 1, "quorum": false, "maintenance": [0] }))]);
         assert_eq!(in_cluster(&[up(0, json!([])), behind()]), [false, false]);
         assert_eq!(in_cluster(&[stopped(0, json!([])), behind()]), [true, false]);
+    }
+
+    /// Regression test: a maintenance that had long ended was recorded once more when a partition healed.
+    #[test]
+    fn a_node_that_has_just_rejoined_is_not_believed_against_a_longer_log() {
+        let node = |id: u8, role: &str, applied: u64, listed: Value| {
+            let report = json!({
+                "nodeId": id, "quorum": true, "term": 2, "role": role, "lastApplied": applied, "maintenance": listed
+            });
+            Health::after(&[Some(report)])
+        };
+        for role in ["LEADER", "FOLLOWER"] {
+            for (applied, is_out) in [(8, false), (10, true)] {
+                let nodes =
+                    [node(0, role, 9, json!([])), stopped(1, json!([])), node(2, "FOLLOWER", applied, json!([1]))];
+                assert_eq!(in_cluster(&nodes), [false, is_out, false], "{role}, {applied}");
+            }
+        }
+
+        let left_out_of_restore = node(2, "FOLLOWER", 900, json!([]));
+        assert!(in_cluster(&[node(0, "LEADER", 9, json!([1])), stopped(1, json!([])), left_out_of_restore])[1]);
     }
 
     #[test]
