@@ -355,7 +355,7 @@ impl Open {
     fn continue_with(&mut self, found: Found, moment: &Moment<'_>) {
         // One that is carried over a gap, and is clearing at once, has ended unseen.
         self.is_in_sight |= found.cleared.is_none();
-        self.is_inherited = false;
+        let was_inherited = std::mem::take(&mut self.is_inherited);
         self.cleared = found.cleared;
 
         let known = &mut self.incident;
@@ -374,6 +374,9 @@ impl Open {
         if known.kind == Kind::FailingCalls {
             // Pages say by the cause which requests fail now.
             self.has_changed_cause |= known.cause != new.cause;
+            known.cause = new.cause;
+        } else if was_inherited && new.cause.is_some() {
+            // A node that hung may have died meanwhile.
             known.cause = new.cause;
         }
 

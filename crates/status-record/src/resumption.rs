@@ -57,14 +57,17 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     (monitor, ledger)
 }
 
-/// Returns the recorder for a run with these `keys`. Of the entries that were `open` a moment ago, it continues those about the network
-/// between the nodes, which a dead node or a stop may hide from the new run.
+/// Returns the recorder for a run with these `keys`. Of the entries that were `open` a moment ago, it continues those about a node or a
+/// link that is missing. The new run sees at once that one is back, but needs seconds to confirm that it is not, and a dead node or a
+/// stop may hide a cut for longer.
 pub fn resume_recorder(open: &[Entry], keys: &[String], began_ms: u64) -> Recorder {
     let continued = |entry: &Entry| {
         entry.kind.problem(&entry.nodes)?;
         let subject = entry.nodes.iter().map(|node| keys.get(*node).cloned()).collect::<Option<_>>()?;
-        Some(Incident { is_probed: entry.probed, ..Incident::new(entry.kind, subject, began_ms) })
+        let (cause, is_refuted, is_probed) = (entry.cause.clone(), entry.refuted, entry.probed);
+        Some(Incident { cause, is_refuted, is_probed, ..Incident::new(entry.kind, subject, began_ms) })
     };
-    let of_network = open.iter().filter(|entry| matches!(entry.kind, Kind::LinkCut | Kind::CutOff));
-    Recorder::new(began_ms).continuing(of_network.filter_map(continued))
+    let is_missing =
+        |entry: &&Entry| matches!(entry.kind, Kind::Down | Kind::Unreachable | Kind::CutOff | Kind::LinkCut);
+    Recorder::new(began_ms).continuing(open.iter().filter(is_missing).filter_map(continued))
 }

@@ -68,16 +68,25 @@ fn an_incident_that_another_observer_has_left_open_goes_on_or_has_ended_unseen()
     assert_eq!(recorded(resumed(Kind::Maintenance, "a"), "uu"), [(Kind::Maintenance, 0, Some(End::Unseen))]);
 }
 
-/// Regression test: a link that stayed cut was listed as over, because its gateway had restarted while one end was dead.
+/// Regression test: a link that stayed cut was listed as over, because its gateway had restarted while one end was dead. So was a
+/// dead node, for the seconds after a reload.
 #[test]
-fn a_new_run_continues_the_cuts_and_the_nodes_that_were_cut_off_unless_they_have_left_the_list() {
+fn a_new_run_continues_the_nodes_and_links_that_were_missing_unless_they_have_left_the_list() {
     let entry = |kind, nodes: &[usize]| Entry { kind, nodes: nodes.to_vec(), ..Entry::default() };
-    let open =
-        [entry(Kind::LinkCut, &[0, 1]), entry(Kind::LinkCut, &[0]), entry(Kind::CutOff, &[2]), entry(Kind::Down, &[1])];
+    let open = [
+        entry(Kind::LinkCut, &[0, 1]),
+        entry(Kind::LinkCut, &[0]),
+        entry(Kind::CutOff, &[2]),
+        entry(Kind::Down, &[1]),
+        entry(Kind::Down, &[]),
+        entry(Kind::FailingCalls, &[0]),
+        entry(Kind::Stopped, &[1]),
+    ];
 
     let recorder = status_record::resume_recorder(&open, &["a", "b", "c"].map(str::to_owned), 7_000);
     let continued: Vec<_> = recorder.open().map(|one| (one.kind, one.subject.join(" "), one.began)).collect();
-    assert_eq!(continued, [(Kind::CutOff, "c".into(), 7_000), (Kind::LinkCut, "a b".into(), 7_000)]);
+    let expected = [(Kind::Down, "b"), (Kind::CutOff, "c"), (Kind::LinkCut, "a b")];
+    assert_eq!(continued, expected.map(|(kind, subject)| (kind, subject.to_owned(), 7_000)));
 }
 
 #[test]
