@@ -187,6 +187,8 @@ impl Status {
             // The proxy of a dead member may have fallen back to another node.
             (_, Fault::SameAs(_)) if self.problem(Key::UnlistedDown).is_some() => return None,
             (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),
+            // Its disk may hang, or its log may differ from the leader's.
+            (Key::CutOff(node), _) if !self.nodes[node].is_parted => Remedy::ReadLog,
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader) => Remedy::RepairLink,
             (_, Fault::CutOff | Fault::LinkCut { .. }) => Remedy::RepairLink,

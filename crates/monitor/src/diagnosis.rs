@@ -331,6 +331,16 @@ impl<'a> Diagnosis<'a> {
         links
     }
 
+    /// Returns whether the tests find nothing wrong between this node and any other that runs. Those of an unlisted member are unknown.
+    pub fn has_sound_links(&self, node: usize) -> bool {
+        let is_own = |&(one, other): &(usize, usize)| {
+            (one == node || other == node) && self.is_running(one) && self.is_running(other)
+        };
+        let is_tested =
+            self.nodes[node].report().is_some() && self.peers.reached[node] != Some(false) && self.unlisted == 0;
+        is_tested && !self.nodes[node].tests().is_empty() && !self.unproven_links.iter().any(is_own)
+    }
+
     /// Returns whether both ends of a link have given their reports.
     pub fn have_reported(&self, (one, other): (usize, usize)) -> bool {
         [one, other].iter().all(|node| self.nodes.get(*node).is_some_and(|node| node.report().is_some()))

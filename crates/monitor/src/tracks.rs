@@ -24,6 +24,8 @@ pub struct Tracks {
     pub seen_to_recur: BTreeSet<(usize, usize)>,
     /// For each node that is cut off: the peers to which its links have failed since then.
     pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
+    /// See [`crate::NodeStatus::is_parted`].
+    pub parted: BTreeSet<usize>,
     pub by_gateways: Option<Recorded>,
     pub experience: Experience,
 }
@@ -113,6 +115,13 @@ impl Tracks {
             let age = evidence.latency().max(of_leader).unwrap_or_default();
             tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
         }
+        // Repaired links pass their tests before the node has rejoined.
+        if !tracks.cut_off.is_found() {
+            self.parted.remove(&node);
+        } else if !diagnosis.has_sound_links(node) {
+            self.parted.insert(node);
+        }
+
         let failing_calls = seen(&tracks.failing_calls, failing_calls);
         tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);
         tracks.failing_calls.backdate(fails_calls_since);

@@ -1,12 +1,13 @@
 //! What is advised, and in which order. Node 0 leads.
 
-use failover::Timestamp;
-use monitor::{Bookings, Key, Remedy};
+use failover::{HealthReport, Timestamp};
+use monitor::{Bookings, Key, PeerReport, PeerTest, Remedy, Reply};
 use status_record::Kind;
 
 use crate::cluster::Defect::*;
 use crate::cluster::{Class, Cluster, Effect};
 use crate::gateway::{Gateway, calendar_ms};
+use crate::observer::Observer;
 use crate::page::Page;
 use crate::rules::{after, on_bookings, problems};
 
@@ -220,4 +221,36 @@ fn a_node_in_maintenance_is_needed_as_soon_as_travellers_fall_back_on_it_and_bef
 
     page.cluster.defects.clear();
     page.pass_until(|status| status.without(4) == Some(1));
+}
+
+/// Regression test: a node whose disk hung was met with "Check the network".
+#[test]
+fn a_node_that_is_cut_off_although_its_links_pass_their_tests_has_its_log_read_unless_they_have_failed_before() {
+    for (cut_until, remedy) in [(0, Remedy::ReadLog), (6, Remedy::RepairLink), (10, Remedy::RepairLink)] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].health.quorum = Some(false);
+        for second in 0..10 {
+            let passed = second >= cut_until;
+            for (from, node) in observer.nodes.iter_mut().enumerate() {
+                let test = |peer| PeerTest {
+                    peer,
+                    passed: Some(passed || (from != 2 && peer != 2)),
+                    is_own: true,
+                    at: observer.now,
+                };
+                let tests = (0..3).filter(|peer| *peer != from).map(test).collect();
+                let HealthReport { term, quorum, .. } = node.health;
+                node.reply = Reply::Report(PeerReport {
+                    term,
+                    quorum,
+                    leader: Some(0),
+                    size: 3,
+                    tests,
+                    ..PeerReport::default()
+                });
+            }
+            observer.pass(1);
+        }
+        assert_eq!(observer.remedies(), [(remedy, vec![2])]);
+    }
 }
