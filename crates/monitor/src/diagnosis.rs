@@ -372,11 +372,16 @@ impl<'a> Diagnosis<'a> {
         self.nodes.iter().filter(|node| node.contact() == Contact::Lost).map(Evidence::contact_since).max()
     }
 
-    /// Returns whether only another cluster answers, at most of the addresses. It may have replaced the one that the observer knew,
-    /// and take everybody else's bookings.
+    /// Returns whether another cluster answers at most of the addresses, and what is left of this one has no majority. The other may
+    /// have replaced it, and take everybody else's bookings.
     pub fn is_outsider(&self) -> bool {
-        let answering = self.nodes.iter().filter(|node| node.contact().answers()).count();
-        !self.any_answers && answering >= majority(self.nodes.len())
+        self.foreigners().count() >= majority(self.nodes.len())
+            && self.witnesses().all(|node| self.peers.claims[node].quorum == Some(false))
+    }
+
+    /// Returns the addresses at which another cluster answers.
+    pub fn foreigners(&self) -> impl Iterator<Item = usize> {
+        (0..self.nodes.len()).filter(|node| self.nodes[*node].contact().answers() && !self.nodes[*node].is_witness())
     }
 }
 

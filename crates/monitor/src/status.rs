@@ -178,7 +178,7 @@ pub struct Status {
     pub awaits_election: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
     pub reports_quorum: bool,
-    /// Only another cluster answers, at most of the addresses.
+    /// Another cluster answers at most of the addresses, and this one has no majority.
     pub is_outsider: bool,
     /// All that answers is something else than the nodes, such as a limiter.
     pub is_intercepted: bool,

@@ -66,8 +66,7 @@ impl Stop<'_> {
         let nodes = diagnosis.evidence();
         let quorum = |node: usize| diagnosis.peers.claims[node].quorum;
 
-        let may_lead = |node: usize| nodes[node].contact().answers() && quorum(node) != Some(false);
-        if diagnosis.is_outsider() && (0..nodes.len()).any(may_lead) {
+        if diagnosis.is_outsider() && diagnosis.foreigners().any(|node| quorum(node) != Some(false)) {
             return Finding::Absent;
         }
 

@@ -315,7 +315,8 @@ impl Recorder {
 
         let is_back = |node: &NodeStatus| node.contact.answers() && node.excused.iter().all(|one| one.key != key);
         // Another cluster may have taken the place of one that has stopped.
-        let has_recovered = status.answering() > 0 && key.nodes().iter().all(|node| is_back(&status.nodes[*node]));
+        let is_own_cluster = status.answering() > 0 && !status.is_outsider;
+        let has_recovered = is_own_cluster && key.nodes().iter().all(|node| is_back(&status.nodes[*node]));
         Some((resumed.unwrap_or(cleared).min(cleared), has_recovered.then_some(End::Recovered)))
     }
 }

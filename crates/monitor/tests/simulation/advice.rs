@@ -254,3 +254,17 @@ fn a_node_that_is_cut_off_although_its_links_pass_their_tests_has_its_log_read_u
         assert_eq!(observer.remedies(), [(remedy, vec![2])]);
     }
 }
+
+/// Regression test: "Bookings have been stopped" stood above "Last booking: just now".
+#[test]
+fn a_lone_node_that_returns_beside_another_cluster_does_not_show_that_bookings_have_stopped() {
+    for (has_quorum, bookings) in [(true, Bookings::Unknown), (false, Bookings::No)] {
+        let mut observer = Observer::settled();
+        observer.nodes[0].health.quorum = Some(false);
+        for node in &mut observer.nodes[1..] {
+            (node.is_foreign, node.health.quorum) = (true, Some(has_quorum));
+        }
+        observer.pass(10);
+        assert_eq!(observer.status().bookings, bookings);
+    }
+}
