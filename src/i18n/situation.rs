@@ -6,7 +6,8 @@ use super::texts;
 texts! {
     /// Texts about the situation of the cluster.
     pub fn situation() -> SituationText {
-        well = "Tout fonctionne", "Everything is working";
+        /// It promises no more than what is watched.
+        well = "Les réservations fonctionnent", "Bookings are working";
         checking = "Contrôle des nœuds", "Checking the nodes";
         offline = "Cet appareil est hors ligne", "This device is offline";
         unreachable = "Le service est injoignable", "The service cannot be reached";

@@ -258,7 +258,7 @@ mod tests {
     fn it_says_what_travellers_experience_then_why_then_what_to_do() {
         assert_eq!(
             sentences(Lang::En, News::Well),
-            "Everything is working | 3 of 3 nodes are healthy. One may fail without any interruption."
+            "Bookings are working | 3 of 3 nodes are healthy. One may fail without any interruption."
         );
         assert_eq!(
             sentences(Lang::En, News::Down(vec![0])),

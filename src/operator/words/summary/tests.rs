@@ -23,12 +23,7 @@ fn told(status: &Status) -> [String; 4] {
 fn a_healthy_cluster_says_how_many_nodes_may_fail() {
     assert_eq!(
         told(&well(3)),
-        [
-            "Everything is working",
-            "3 of 3 nodes are healthy.",
-            "One may fail without any interruption.",
-            "node 1 · 3/3"
-        ]
+        ["Bookings are working", "3 of 3 nodes are healthy.", "One may fail without any interruption.", "node 1 · 3/3"]
     );
     assert_eq!(told(&well(5))[2], "2 may fail without any interruption.");
     assert_eq!(told(&well(2))[2], "If a node fails, bookings stop.");
@@ -113,7 +108,7 @@ fn nothing_is_promised_that_the_nodes_have_not_confirmed() {
     let booked = changed(well(3), |status| status.reports_quorum = false);
     assert_eq!(
         told(&booked)[..3],
-        ["Everything is working", "3 of 3 nodes answer.", "They do not report how many may fail."]
+        ["Bookings are working", "3 of 3 nodes answer.", "They do not report how many may fail."]
     );
 
     let untold = changed(booked, |status| status.bookings = Bookings::Unknown);

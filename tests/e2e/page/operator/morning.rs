@@ -84,7 +84,7 @@ async fn a_page_that_cannot_read_the_record_says_so_until_it_can() {
 
     browser.run("window.isBlocked = false").await;
     browser.click("[data-testid=nodes-refresh]").await;
-    browser.wait_for_text(SITUATION, "Everything is working").await;
+    browser.wait_for_text(SITUATION, "Bookings are working").await;
 }
 
 /// Regression test: the gateway recorded all three as down, and the page listed a stop below "Bookings continue".

@@ -90,7 +90,7 @@ async fn trouble_with_the_record_is_said(browser: &Browser) {
     }
 
     becomes("memory").await;
-    yields(browser, &format!("{SITUATION} h2, {CAVEATS}"), CONTENT, &["Everything is working", OTHER_CLOCK]).await;
+    yields(browser, &format!("{SITUATION} h2, {CAVEATS}"), CONTENT, &["Bookings are working", OTHER_CLOCK]).await;
 }
 
 async fn the_history_has_times_and_facts(browser: &Browser) {

@@ -41,7 +41,7 @@ async fn book_two_seats_and_cancel_one(world: &World) -> u64 {
 }
 
 async fn all_is_said_to_be_well(browser: &Browser) {
-    let situation = "Everything is working|3 of 3 nodes are healthy. One may fail without any interruption.";
+    let situation = "Bookings are working|3 of 3 nodes are healthy. One may fail without any interruption.";
     yields(browser, SITUATION, PARTS, &[situation]).await;
     yields(
         browser,
