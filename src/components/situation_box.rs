@@ -49,11 +49,16 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         None => summary::title(now, &|problem| clock.lasted(problem)),
     });
     let why = operator.select(move |now| {
-        // How many nodes may fail says nothing about a machine that also has the last gateway.
-        if is_headline.get() && !expert {
-            return operator.gateways().advice().to_owned();
+        if !is_headline.get() || expert {
+            return for_experts.unwrap_or(explanation)(now);
         }
-        for_experts.unwrap_or(explanation)(now)
+        // How many nodes may fail says nothing about a machine that also has the last gateway.
+        let gateways = operator.gateways();
+        if gateways.is_certain() {
+            gateways.advice().to_owned()
+        } else {
+            format!("{} {}", gateways.advice(), explanation(now))
+        }
     });
 
     let kind = operator.select(move |now| operator.gateways().severity(now));

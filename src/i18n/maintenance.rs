@@ -168,6 +168,18 @@ texts! {
         full_advice =
             "Cherchez «\u{a0}refused with 503\u{a0}» dans le journal de la passerelle, qui indique quoi changer.",
             "Find “refused with 503” in the gateway’s log, which says what to change.";
+        gateways_refusing: Counted<1> =
+            Counted {
+                one: t("La passerelle {0} refuse les pages d’une adresse inconnue, et personne n’y réserve."),
+                many: t("Les passerelles {0} refusent les pages d’une adresse inconnue, et personne n’y réserve."),
+            },
+            Counted {
+                one: t("Gateway {0} refuses pages from an unlisted address, and nobody books there."),
+                many: t("Gateways {0} refuse pages from an unlisted address, and nobody books there."),
+            };
+        refusing_advice =
+            "Cherchez «\u{a0}Refused a page\u{a0}» dans le journal de la passerelle. Si cette adresse est la vôtre, ajoutez-la à --origin.",
+            "Find “Refused a page” in the gateway’s log. If that address is yours, add it to --origin.";
         gateways_blocked: Counted<1> =
             Counted { one: t("Cette page ne voit pas la nouvelle passerelle {0}."), many: t("Cette page ne voit pas les nouvelles passerelles {0}.") },
             Counted { one: t("This page does not see the new gateway {0}."), many: t("This page does not see the new gateways {0}.") };

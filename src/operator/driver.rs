@@ -362,7 +362,8 @@ impl Driver {
         let trouble = GatewayTrouble {
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
-            full: records.full(),
+            full: records.saying(|page| page.is_full),
+            refusing: records.saying(|page| page.refuses_pages),
             with_few_nodes: shared.gateways_with_few_nodes(browser_ms(api)),
             troubled_elsewhere: shared.troubled_beside(&self.operator.status(), &ids, &site, browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),

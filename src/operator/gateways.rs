@@ -31,6 +31,8 @@ pub(crate) struct GatewayTrouble {
     pub with_few_nodes: Vec<String>,
     /// They have no connection left for some visitors.
     pub full: Vec<String>,
+    /// They keep refusing pages because of their origin, and nobody books there.
+    pub refusing: Vec<String>,
     /// They list other nodes than the gateway that reports, or the same in another order.
     pub with_other_nodes: Vec<String>,
     /// None of their records can be read.

@@ -82,9 +82,9 @@ impl Records {
         self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
     }
 
-    /// Returns the origins of the gateways that say that they turn visitors away.
-    pub fn full(&self) -> Vec<String> {
-        self.current().filter(|(_, page)| page.is_full).map(|(origin, _)| origin.clone()).collect()
+    /// Returns the origins of the gateways of whose latest pages something is true.
+    pub fn saying(&self, holds: impl Fn(&Page) -> bool) -> Vec<String> {
+        self.current().filter(|(_, page)| holds(page)).map(|(origin, _)| origin.clone()).collect()
     }
 
     /// Returns for each gateway whose record says so whether it reaches any node.

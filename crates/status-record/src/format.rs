@@ -40,6 +40,9 @@ pub struct Page {
     /// It has just turned a visitor away for lack of connections. Earlier versions do not say.
     #[serde(default)]
     pub is_full: bool,
+    /// It keeps refusing pages because of their origin, and nobody books through it. Earlier versions do not say.
+    #[serde(default)]
+    pub refuses_pages: bool,
     /// What travellers need. Earlier versions do not say.
     #[serde(default)]
     pub relied_on: monitor::ReliedOn,

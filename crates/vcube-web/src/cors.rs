@@ -1,5 +1,6 @@
 //! Lets a page that one gateway has served call the others. The gateway answers for all nodes, which see no other origin.
 
+mod refusals;
 mod strangers;
 
 use axum::http::header::{
@@ -10,11 +11,12 @@ use axum::http::header::{
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use failover::Timestamp;
 
-use crate::Configuration;
 use crate::failure::Failure;
-use crate::headers;
 use crate::proxies::Caller;
+use crate::{Configuration, clock, headers};
+use refusals::Refusals;
 use strangers::Strangers;
 
 const METHODS: &str = "GET, POST, PUT, DELETE";
@@ -29,6 +31,7 @@ pub struct Cors {
     origins: Vec<HeaderValue>,
     has_gateways: bool,
     strangers: Strangers,
+    refusals: Refusals,
 }
 
 impl Cors {
@@ -37,7 +40,12 @@ impl Cors {
         let origins = configuration.gateways.iter().chain(&configuration.origins);
         let origins: Vec<HeaderValue> = origins.filter_map(|origin| origin.parse().ok()).collect();
         let has_gateways = !configuration.gateways.is_empty();
-        (!origins.is_empty()).then(|| Self { origins, has_gateways, strangers: Strangers::default() })
+        (!origins.is_empty()).then(|| Self {
+            origins,
+            has_gateways,
+            strangers: Strangers::default(),
+            refusals: Refusals::default(),
+        })
     }
 
     /// Returns the origin of a request if it is one of the site.
@@ -53,6 +61,7 @@ impl Cors {
             self.strangers.report(&String::from_utf8_lossy(origin.as_bytes()), |origin| {
                 format!("Refused a page at {origin}; if it is yours, add it to --origin, or correct --gateway.")
             });
+            self.refusals.note(clock::now());
             return Some(Failure::ForeignOrigin.response());
         }
         if is_preflight(head) {
@@ -60,6 +69,11 @@ impl Cors {
         }
         head.headers.remove(ORIGIN);
         None
+    }
+
+    /// Returns whether it has refused many pages since the last booking through this gateway.
+    pub fn keeps_refusing(&self, booked_at: Option<Timestamp>) -> bool {
+        self.refusals.are_many(booked_at, clock::now())
     }
 
     /// Logs a page that starts under a name that is not listed. If no listed gateway exists, none would refuse and log it.

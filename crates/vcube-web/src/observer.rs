@@ -134,6 +134,11 @@ impl Observer {
         self.run.reaches_node
     }
 
+    /// Returns when a booking last succeeded through this gateway.
+    pub fn booked_at(&self) -> Option<Timestamp> {
+        self.run.ledger.succeeded_here_at()
+    }
+
     /// Returns the attempts since the start of the program.
     pub fn attempts(&self) -> Attempts {
         self.attempts

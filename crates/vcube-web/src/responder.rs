@@ -20,7 +20,7 @@ use crate::failure::Failure;
 use crate::gateway::{Gateway, Target};
 use crate::observer::REVIEW_EVERY;
 use crate::proxies::Caller;
-use crate::record::publish;
+use crate::record::publish::{self, TurnedAway};
 use crate::server::Shared;
 use crate::siblings::{self, builds};
 use crate::{Configuration, Files, locked};
@@ -97,7 +97,7 @@ impl Responder {
             "/healthz" => state(StatusCode::OK, "ok".into()),
             "/readyz" => Box::pin(self.probe(shared, Probe::Ready, "ready")).await,
             "/health" => Box::pin(self.probe(shared, Probe::Health, "ok")).await,
-            status_record::PATH => Box::pin(publish::respond(&shared.observer, shared.places.is_full(), &head)).await,
+            status_record::PATH => Box::pin(publish::respond(&shared.observer, self.turned_away(shared), &head)).await,
             siblings::REPORT_PATH => {
                 let latest_bookings = locked(&shared.observer).latest_bookings();
                 let clocks = locked(&shared.observer).clocks();
@@ -133,6 +133,12 @@ impl Responder {
     /// it is the same for all gateways, and people can still read their tickets.
     pub fn is_ready(&self, shared: &Shared) -> bool {
         !shared.is_ending() && self.gateway.nodes.iter().any(|node| node.health().answers())
+    }
+
+    fn turned_away(&self, shared: &Shared) -> TurnedAway {
+        let booked_at = locked(&shared.observer).booked_at();
+        let refuses_pages = self.cors.as_ref().is_some_and(|cors| cors.keeps_refusing(booked_at));
+        TurnedAway { is_full: shared.places.is_full(), refuses_pages }
     }
 
     async fn probe(&self, shared: &Shared, probe: Probe, success: &str) -> Response {

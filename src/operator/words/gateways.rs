@@ -23,6 +23,7 @@ impl GatewayTrouble {
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
             say(text.gateways_with_few_nodes, &self.with_few_nodes).filter(|_| !status.bottleneck().is_empty()),
             say(text.gateways_full, &self.full),
+            say(text.gateways_refusing, &self.refusing),
             stopped.map(|host| record().stopped_at_gateway.fill([&host])),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
             say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
@@ -54,27 +55,34 @@ impl GatewayTrouble {
             maintenance().reload_advice
         } else if self.lacks_record() {
             maintenance().records_advice
-        } else {
+        } else if !self.troubled_elsewhere.is_empty() {
             maintenance().site_list_advice
+        } else {
+            maintenance().refusing_advice
         }
     }
 
     /// Returns whether travellers may fail at a gateway without this page hearing of it.
     pub fn may_hide_failures(&self) -> bool {
-        self.lacks_record() || !self.full.is_empty()
+        self.lacks_record() || !self.full.is_empty() || !self.refusing.is_empty()
     }
 
     fn lacks_record(&self) -> bool {
         self.are_records_unreadable || !self.withholding.is_empty() || !self.blocked.is_empty()
     }
 
+    /// Returns whether there is any besides refused pages. Anybody can bring those about, so they must displace nothing.
+    pub fn is_certain(&self) -> bool {
+        let lists = [&self.lost, &self.without_nodes, &self.with_other_nodes, &self.troubled_elsewhere, &self.full];
+        lists.iter().any(|list| !list.is_empty()) || self.lacks_record()
+    }
+
     /// Returns whether they are all that is wrong. A full one answers this page in place of the nodes.
     pub fn is_the_only_trouble(&self, status: &Status) -> bool {
-        let lists = [&self.lost, &self.without_nodes, &self.with_other_nodes, &self.troubled_elsewhere];
+        let refuses_pages = !self.refusing.is_empty() && status.nodes.iter().all(|node| node.maintenance.is_none());
         let hides_nodes =
             !self.full.is_empty() && status.is_intercepted && status.problems.is_empty() && !status.stops_recur;
-        (lists.iter().any(|list| !list.is_empty()) || self.may_hide_failures())
-            && (Severity::of(status) == Severity::Ok || hides_nodes)
+        (self.is_certain() || refuses_pages) && (Severity::of(status) == Severity::Ok || hides_nodes)
     }
 
     /// Returns how grave the situation of nodes and gateways together is.
@@ -155,6 +163,28 @@ mod tests {
             "Gateway b is full, and turns visitors away. \
              Find “refused with 503” in the gateway’s log, which says what to change."
         );
+    }
+
+    #[test]
+    fn a_gateway_that_refuses_pages_is_the_situation_without_a_word_that_bookings_continue() {
+        let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
+        assert!(trouble.is_the_only_trouble(&well(3)) && trouble.may_hide_failures());
+        assert_eq!(
+            english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice())),
+            "Gateway b refuses pages from an unlisted address, and nobody books there. \
+             Find “Refused a page” in the gateway’s log. If that address is yours, add it to --origin."
+        );
+    }
+
+    #[test]
+    fn refused_pages_displace_neither_a_maintenance_nor_other_advice() {
+        let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
+        let mut planned = well(3);
+        planned.nodes[2].maintenance = Some(crate::api_service::failover::Maintenance::OutOfService);
+        assert!(!trouble.is_the_only_trouble(&planned) && !trouble.is_certain());
+
+        let blocked = GatewayTrouble { blocked: vec!["https://c".into()], ..trouble };
+        assert_eq!(blocked.advice(), maintenance().reload_advice);
     }
 
     #[test]

@@ -21,8 +21,15 @@ const LATEST: usize = 30;
 const EARLIER: usize = 1_000;
 const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
 
-pub async fn respond(observer: &Mutex<Observer>, is_full: bool, request: &Parts) -> Response {
-    let body = match body(observer, is_full, request.uri.query().unwrap_or_default()) {
+/// Why visitors get no further than the gateway, so that the monitor sees no attempt of theirs.
+#[derive(Clone, Copy, Default)]
+pub struct TurnedAway {
+    pub is_full: bool,
+    pub refuses_pages: bool,
+}
+
+pub async fn respond(observer: &Mutex<Observer>, turned_away: TurnedAway, request: &Parts) -> Response {
+    let body = match body(observer, turned_away, request.uri.query().unwrap_or_default()) {
         Ok(body) => body,
         Err(failure) => return failure.response(),
     };
@@ -47,7 +54,7 @@ pub async fn respond(observer: &Mutex<Observer>, is_full: bool, request: &Parts)
     response
 }
 
-fn body(observer: &Mutex<Observer>, is_full: bool, query: &str) -> Result<String, Failure> {
+fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Result<String, Failure> {
     let observer = locked(observer);
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
@@ -71,7 +78,8 @@ fn body(observer: &Mutex<Observer>, is_full: bool, query: &str) -> Result<String
         ids,
         bookings,
         reaches_node,
-        is_full,
+        is_full: turned_away.is_full,
+        refuses_pages: turned_away.refuses_pages,
         last_booking_anywhere,
         ..locked(&content).page(before, count)
     };
@@ -106,7 +114,7 @@ mod tests {
     fn the_latest_page_is_short_and_an_earlier_one_is_long() {
         let observer = with_entries(1_500);
         let part = |query| {
-            let page: Page = serde_json::from_str(&body(&observer, false, query).unwrap()).unwrap();
+            let page: Page = serde_json::from_str(&body(&observer, TurnedAway::default(), query).unwrap()).unwrap();
             (page.first, page.ended.len())
         };
 
@@ -118,7 +126,8 @@ mod tests {
         let observer = with_entries(0);
         locked(&observer).record.as_mut().unwrap().booked_anywhere_at = Some(clock::now());
 
-        let page: serde_json::Value = serde_json::from_str(&body(&observer, false, "").unwrap()).unwrap();
+        let page: serde_json::Value =
+            serde_json::from_str(&body(&observer, TurnedAway::default(), "").unwrap()).unwrap();
         assert!(page["lastBooking"].is_null() && page["lastBookingAnywhere"].is_u64(), "{page}");
     }
 
@@ -129,7 +138,8 @@ mod tests {
             nodes[0].hear(&[report]);
             locked(&observer).review_if_due(&nodes, &[]);
 
-            let page: serde_json::Value = serde_json::from_str(&body(&observer, false, "").unwrap()).unwrap();
+            let page: serde_json::Value =
+                serde_json::from_str(&body(&observer, TurnedAway::default(), "").unwrap()).unwrap();
             assert_eq!(page["reachesNode"], is_reached);
         }
     }
@@ -153,15 +163,15 @@ mod tests {
     async fn a_page_has_the_time_of_the_record_and_is_sent_again_once_it_has_changed() {
         let observer = with_entries(30);
         locked(&observer).record.as_mut().unwrap().clock = status_record::RecordClock::new(0, clock::now());
-        let first = respond(&observer, false, &get("/status.json", &[])).await;
+        let first = respond(&observer, TurnedAway::default(), &get("/status.json", &[])).await;
         let header = |name: &str| first.headers()[name].to_str().unwrap();
         assert!(header(CLOCK_HEADER).parse::<u64>().unwrap() < DAY_MS);
         assert_eq!((header("cache-control"), first.headers().get("content-encoding")), ("no-cache", None));
 
         let again = get("/status.json", &[("if-none-match", header("etag")), ("accept-encoding", "gzip")]);
-        assert_eq!(respond(&observer, false, &again).await.status(), 304);
+        assert_eq!(respond(&observer, TurnedAway::default(), &again).await.status(), 304);
 
-        let changed = respond(&with_entries(31), false, &again).await;
+        let changed = respond(&with_entries(31), TurnedAway::default(), &again).await;
         assert_eq!(changed.status(), 200);
         assert_eq!(changed.headers()["content-encoding"], "gzip");
     }
