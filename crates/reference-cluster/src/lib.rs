@@ -34,6 +34,7 @@ pub mod meters;
 pub mod node;
 pub mod older;
 pub mod passwords;
+mod patience;
 pub mod peers;
 pub mod performance;
 pub mod raft_net;

@@ -20,13 +20,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::membership::{self, Member};
 use crate::meters::{Meters, Timings};
+use crate::patience;
 use crate::peers::{PeerError, Peers};
 use crate::store::{NodeId, TypeConfig};
 
 /// How long a peer that cannot be reached is left alone. Short, because it may be restarting.
 const UNREACHABLE_PAUSE: Duration = Duration::from_millis(200);
-/// The time without contact to a quorum after which a node reports that it has none. Longer than a normal election.
-pub(crate) const QUORUM_SILENCE: Duration = Duration::from_secs(2);
 
 type Answer<T, E> = Result<T, RPCError<NodeId, BasicNode, RaftError<NodeId, E>>>;
 
@@ -152,7 +151,9 @@ impl RaftNetwork<TypeConfig> for PeerLink {
         }
         self.meters.append_request();
         self.unanswered_entries = rpc.entries.len();
-        let is_unheard = self.unanswered_since.get_or_insert_with(Instant::now).elapsed() >= QUORUM_SILENCE;
+        let heartbeat = option.hard_ttl();
+        let is_unheard =
+            self.unanswered_since.get_or_insert_with(Instant::now).elapsed() >= patience::for_quorum(heartbeat);
 
         let AppendEntriesRequest { vote, prev_log_id, entries, leader_commit } = rpc;
         let (previous, last) = (prev_log_id.map(|id| id.index), entries.last().map(|entry| entry.log_id.index));

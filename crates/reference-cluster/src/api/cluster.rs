@@ -12,9 +12,8 @@ use openraft::ServerState;
 use super::error::ApiError;
 use super::extract::Admin;
 use super::{App, Node, Routes};
-use crate::raft_net::QUORUM_SILENCE;
 use crate::wire::{ClusterView, Elected, Health, Peer, PeerView, RaftStatus};
-use crate::{clock, diagnosis, handover};
+use crate::{clock, diagnosis, handover, patience};
 
 /// The extensions of the contract that this backend supports.
 const FEATURES: [&str; 7] =
@@ -58,7 +57,7 @@ impl Node {
             _ if self.meters.is_unheard() => None,
             _ => metrics.current_leader.and_then(|_| self.meters.since_leader_contact()),
         };
-        let is_in_contact = alone || silence.is_some_and(|silence| silence < QUORUM_SILENCE);
+        let is_in_contact = alone || silence.is_some_and(|silence| silence < patience::for_quorum(self.heartbeat()));
         let last_applied = self.state.applied_index();
         RaftPosition {
             role,
@@ -151,7 +150,7 @@ impl Node {
             quorum: raft_position.quorum,
             peers: self.diagnosis.all().into_iter().map(peer).collect(),
             tests: self.diagnosis.tests(),
-            interval: diagnosis::TEST_EVERY.as_millis() as u64,
+            interval: diagnosis::TEST_EVERY.max(patience::for_test(self.heartbeat())).as_millis() as u64,
             broadcast: self.vcube.figures(),
         }
     }

@@ -21,13 +21,11 @@ use crate::peers::{PeerError, Peers};
 use crate::store::{Disk, NodeId};
 use crate::vcube::order::Clock;
 use crate::wire::PeerState;
-use crate::{clock, vcube};
+use crate::{clock, patience, vcube};
 use machine::Machine;
 
 /// The interval between two tests of a node.
 pub const TEST_EVERY: Duration = Duration::from_secs(1);
-/// The timeout of a test.
-const TEST_LIMIT: Duration = Duration::from_millis(500);
 /// The number of consecutive failed tests after which a node is considered faulty. Before that it is suspect.
 const FAULTY_AFTER: u32 = 3;
 
@@ -320,7 +318,7 @@ pub async fn keep_counter(app: App, disk: Disk) {
 async fn test(app: App, peer: NodeId) {
     let peers: &Peers = &app.peers;
     let (sent_ms, started) = (precise_now_ms(), Instant::now());
-    let answered: Result<Pong, PeerError> = peers.get(peer, "/raft/ping", TEST_LIMIT).await;
+    let answered: Result<Pong, PeerError> = peers.get(peer, "/raft/ping", patience::for_test(app.heartbeat())).await;
     match answered {
         Ok(pong) if pong.node_id == peer => {
             app.diagnosis.passed(peer, &pong, Exchange { sent_ms, took: started.elapsed() });

@@ -2,6 +2,7 @@
 //! speed, in test intervals, with the figures published for VCube. The same scenario with up to sixteen nodes is
 //! simulated in `src/diagnosis/machine.rs`.
 
+use std::os::unix::fs::PermissionsExt as _;
 use std::time::{Duration, Instant};
 
 use crate::support::cluster_with;
@@ -26,6 +27,10 @@ impl Nodes {
         // Longer election timeouts than usual, because the leader is irrelevant here.
         let options =
             ClusterOptions { with_links: true, election_ms: Some((1_500, 3_000)), ..ClusterOptions::default() };
+        Self::with(options).await
+    }
+
+    async fn with(options: ClusterOptions) -> Self {
         let cluster = cluster_with(options).await;
         let client = |i| Client::with_timeout(cluster.url(i), Duration::from_secs(2)).unwrap();
         Self { clients: (0..cluster.len()).map(client).collect(), cluster }
@@ -123,4 +128,32 @@ async fn three_nodes_keep_to_the_figures() {
     cube.cluster.heal(0, 1).unwrap();
     let healed = cube.until("the cut is no longer reported", &everybody, |_, view| sees_just(view, &[])).await;
     assert!(healed <= 1.0 + ROUNDS + SLACK, "healed after {healed:.1} intervals");
+}
+
+/// Regression test: a sound cluster said that it had no quorum between its heartbeats, and that its slow links were cut.
+#[tokio::test(flavor = "multi_thread")]
+async fn with_a_long_heartbeat_slow_links_pass_their_tests_and_the_quorum_holds_in_between() {
+    let folder = tempfile::tempdir().unwrap();
+    let binary = folder.path().join("node");
+    let script = format!("#!/bin/sh\nexec '{}' \"$@\" --heartbeat-ms 2000\n", env!("CARGO_BIN_EXE_vcube-node"));
+    std::fs::write(&binary, script).unwrap();
+    std::fs::set_permissions(&binary, std::fs::Permissions::from_mode(0o755)).unwrap();
+
+    let options = ClusterOptions { with_links: true, election_ms: Some((4_000, 5_000)), ..ClusterOptions::default() };
+    let cube = Nodes::with(ClusterOptions { binary: Some(binary), ..options }).await;
+    cube.until("all nodes have a quorum", &[0, 1, 2], |_, view| view.quorum).await;
+    cube.cluster.delay_links(Duration::from_millis(300)).unwrap();
+
+    // Five tests outlast the pause between two heartbeats.
+    let mut last = None;
+    for _ in 0..5 {
+        let measured = std::cell::Cell::new(None);
+        let has_passed_another_test = |_, view: &ClusterView| {
+            assert!(view.quorum);
+            measured.set(view.peers[0].round_trip_ms);
+            measured.get() >= Some(600.0) && measured.get() != last
+        };
+        cube.until("a slow link has passed another test", &[0], has_passed_another_test).await;
+        last = measured.get();
+    }
 }
