@@ -91,8 +91,8 @@ impl Stats {
         }
     }
 
-    /// Records the latency of an answered attempt. An atypical one, from a slow endpoint or from behind a download, is
-    /// displayed but does not count towards the usual latency.
+    /// Records the latency of an answered attempt. An atypical one, from a slow endpoint, from the background or from
+    /// behind a download, is displayed but does not count towards the usual latency.
     pub fn record_latency(&mut self, class: Class, is_atypical: bool, took: Duration, now: Timestamp, policy: &Policy) {
         self.last_seen = Some(now);
         self.latency = Some(took);

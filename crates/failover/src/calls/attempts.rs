@@ -26,6 +26,8 @@ pub(crate) struct Attempt {
     /// The endpoint is declared slow, so a long silence says nothing about the node.
     pub(super) is_slow_endpoint: bool,
     pub(super) is_long_poll: bool,
+    /// Nobody waits for it, so its latency is no reason to leave the node.
+    pub(super) is_background: bool,
     pub(super) started: Timestamp,
     /// It is the attempt of a trial read.
     pub(super) is_trial: bool,
@@ -177,6 +179,7 @@ impl Failover {
             class,
             is_slow_endpoint: call.spec.slow,
             is_long_poll: call.is_long_poll(),
+            is_background: call.spec.background,
             started: now,
             is_trial: call.is_trial,
             timeout_at: now + timeout,

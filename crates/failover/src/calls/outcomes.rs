@@ -346,7 +346,7 @@ fn record_latency(node: &mut Node, attempt: &Attempt, cx: &Context<'_>) {
         _ => cx.now,
     };
     let was_queued = attempt.transfer.is_some_and(|transfer| transfer.was_queued);
-    let is_atypical = attempt.is_slow_endpoint || was_queued;
+    let is_atypical = attempt.is_slow_endpoint || attempt.is_background || was_queued;
 
     node.stats.record_latency(attempt.class, is_atypical, answered_at.since(attempt.started), cx.now, cx.policy);
 }

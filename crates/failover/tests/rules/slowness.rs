@@ -55,6 +55,22 @@ fn a_home_that_takes_sixty_times_as_long_as_the_others_is_left_within_ten_second
     }
 }
 
+/// Regression test: a node was left as slow because the list of maintenances had waited there for another node.
+#[test]
+fn slow_reads_in_the_background_do_not_make_a_node_slow() {
+    let mut world = paced(&[5, 5, 5]);
+    read_for(&mut world, 10, 5);
+
+    world.nodes[0] = Behaviour::Answers { after_ms: 300 };
+    for _ in 0..30 {
+        world.submit(CallSpec { background: true, ..CallSpec::READ });
+        world.advance(1_000);
+    }
+    world.nodes[0] = Behaviour::Answers { after_ms: 5 };
+    read_for(&mut world, 10, 1);
+    assert_eq!((moves(&world), world.snapshot().nodes[0].slower), (0, None));
+}
+
 #[test]
 fn nobody_moves_when_all_is_well_or_one_is_slower_by_less_than_a_factor_of_three() {
     for latencies in [[20, 20, 20], [140, 50, 50], [45, 5, 5]] {
