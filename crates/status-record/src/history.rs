@@ -114,13 +114,13 @@ impl History {
         let mut history = self.clone();
         let blind = own.iter().filter(|one| matches!(one.kind, Kind::Unwatched | Kind::Network));
         let sighted = blind.filter_map(|gap| gap.ended).max();
-        let gateway_outages = times_of(&self.incidents, &[Kind::Gateway]);
+        let partitions = times_of(&self.incidents, &[Kind::Gateway, Kind::Stopped]);
 
         for mut incident in own.iter().cloned() {
             incident.found_at = sighted.filter(|at| incident.is_open() && *at > incident.began);
             incident.seen_for_ms = seen_before_maintenance(&incident, own);
             incident.shift(self.ahead_ms);
-            history.add(incident, self.incidents.len(), &gateway_outages);
+            history.add(incident, self.incidents.len(), &partitions);
         }
 
         for gap in self.gaps() {
@@ -189,18 +189,21 @@ impl History {
     }
 
     /// Adds an incident of the browser. This many `shared` ones, which come first, are those of the gateways.
-    fn add(&mut self, own: Incident, shared: usize, gateway_outages: &Spans) {
+    fn add(&mut self, own: Incident, shared: usize, partitions: &Spans) {
         let same = self.incidents[..shared].iter_mut().filter(|one| is_same(one, &own, &self.watched_nodes));
         if let Some(same) = same.min_by_key(|one| one.began.abs_diff(own.began)) {
-            // The browser may have seen it begin while no gateway was watching.
-            if own.began < same.began && !self.watched.overlaps(own.began..same.began) {
+            // The browser may have seen it begin while no gateway was watching, or could see it.
+            let before = own.began..same.began;
+            if !before.is_empty()
+                && (!self.watched.overlaps(before.clone()) || may_be_hidden(own.kind, before, partitions))
+            {
                 same.began = own.began;
                 same.is_beginning_unseen = own.is_beginning_unseen;
             }
             return absorb(same, own);
         }
 
-        if !self.refutes(&own, gateway_outages) {
+        if !self.refutes(&own, partitions) {
             self.incidents.push(own);
         }
     }
@@ -215,7 +218,7 @@ impl History {
     }
 
     /// Returns whether the gateways, which have no such incident, know better than the browser.
-    fn refutes(&self, own: &Incident, gateway_outages: &Spans) -> bool {
+    fn refutes(&self, own: &Incident, partitions: &Spans) -> bool {
         if !own.note.is_empty() {
             return false;
         }
@@ -239,13 +242,18 @@ impl History {
             // These may be so for this browser alone.
             Kind::Network | Kind::Gateway | Kind::Unreachable | Kind::Slow => false,
             Kind::Misconfigured | Kind::FailingCalls | Kind::Maintenance => false,
-            // Gateways that are parted along with the nodes each see only one side.
-            Kind::CutOff | Kind::LinkCut if gateway_outages.overlaps(own.span()) => false,
+            kind if may_be_hidden(kind, own.span(), partitions) => false,
             Kind::Stopped if self.may_have_overlooked(own) => false,
             Kind::Unwatched => self.began().is_some_and(|began| began <= own.span().end),
             _ => self.watched.covers(own.span()) && own.subject.iter().all(was_watched),
         }
     }
+}
+
+/// Gateways that are parted along with the nodes each see only one side. The `partitions` are the times in which they may have been,
+/// because they have lost each other or the majority.
+fn may_be_hidden(kind: Kind, time: Range<u64>, partitions: &Spans) -> bool {
+    matches!(kind, Kind::CutOff | Kind::LinkCut) && partitions.overlaps(time)
 }
 
 /// Returns for how long a browser has seen one of its `own` incidents, if the node was out of service at its next look. That ends the

@@ -144,6 +144,16 @@ fn gateways_that_have_lost_each_other_do_not_refute_a_partition() {
     assert_eq!(Vec::from_iter(all.incidents.iter().map(fact)), [(CutOff, 105, 150), (Gateway, 100, 150)]);
 }
 
+/// Regression test: a cut of 56 s was listed as 28 s, which the gateways had seen after a part of the network was repaired.
+#[test]
+fn a_partition_begins_when_the_browser_has_seen_it_begin_if_the_gateways_may_have_been_parted_too() {
+    for (meanwhile, began) in [(Gateway, 105), (Stopped, 105), (Slow, 130)] {
+        let shared = history(&[&gateway(&[(Watched, 1, NOW), (meanwhile, 100, 130), (CutOff, 130, 160)])]);
+        let all = shared.with_browser(&[own((CutOff, 105, 160), "")]).incidents;
+        assert_eq!(Vec::from_iter(all.iter().filter(|one| one.kind == CutOff).map(fact)), [(CutOff, began, 160)]);
+    }
+}
+
 /// Regression test: "bookings continued" over a time in which no traveller could load the seats.
 #[test]
 fn nothing_is_said_of_bookings_for_a_time_in_which_every_node_was_away_or_failed_requests() {
