@@ -150,6 +150,8 @@ pub const ASK_AGAIN_AFTER: Duration = secs(30);
 pub const CHECK_AGAIN_AFTER: Duration = Duration::from_millis(1_500);
 /// How often the gateways are asked for their records at most, which is while something is wrong.
 pub const READ_RECORDS_CLOSELY: Duration = secs(2);
+/// How often they are asked at least, while the page is visible and refreshes itself.
+pub const READ_RECORDS_CALMLY: Duration = secs(10);
 
 /// The assumed time between two tests of a node that does not report it.
 pub const USUAL_TEST_INTERVAL: Duration = secs(1);

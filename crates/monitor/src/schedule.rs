@@ -5,7 +5,7 @@ use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{
     ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, OVERDUE_AFTER, OVERDUE_AGAIN_WITHIN,
-    READ_RECORDS_CLOSELY, RECONNECTS_WITHIN,
+    READ_RECORDS_CALMLY, READ_RECORDS_CLOSELY, RECONNECTS_WITHIN,
 };
 use crate::{Attention, Monitor, NodeStatus, Pace, Sight};
 
@@ -287,13 +287,18 @@ impl Schedule {
         // The end of an incident has to arrive, also while the refresh is off.
         let status = monitor.status();
         let is_any_out = status.nodes.iter().any(NodeStatus::is_out_of_service);
+        let interval = status.interval(demand.attention());
         let read_every = match status.sight {
             Sight::Clear if demand.has_recorded_trouble => Some(READ_RECORDS_CLOSELY),
             // Only the gateways see whether travellers depend on a node that is out of service.
             Sight::Clear if is_any_out && demand.is_visible => Some(READ_RECORDS_CLOSELY),
             // A gateway may return without any node.
             Sight::Offline { has_network: true } => Some(RECONNECTS_WITHIN),
-            _ => status.interval(demand.attention()).map(|interval| interval.max(READ_RECORDS_CLOSELY)),
+            // That costs the nodes nothing, and nothing else shows that bookings fail.
+            _ if matches!(demand.attention(), Attention::Every(_)) => {
+                interval.map(|interval| interval.clamp(READ_RECORDS_CLOSELY, READ_RECORDS_CALMLY))
+            }
+            _ => interval.map(|interval| interval.max(READ_RECORDS_CLOSELY)),
         };
         if demand.has_records && self.is_due(Task::Records, read_every, now) {
             tasks.push(Task::Records);

@@ -32,6 +32,13 @@ fn a_calm_page_asks_for_everything_once_an_interval() {
     assert_eq!(counts(&mut settled(3, |_| ()), 60, ALL), [6; 4]);
 }
 
+/// Regression test: with a refresh of 60 s, bookings were said to work for 58 s in which all failed.
+#[test]
+fn a_longer_interval_spares_the_nodes_and_does_not_apply_to_the_records() {
+    let mut page = settled(3, |demand| demand.every = Some(60 * SECOND));
+    assert_eq!(counts(&mut page, 120, ALL), [2, 2, 12, 2]);
+}
+
 /// Regression test: `/cluster` went on checking the nodes.
 #[test]
 fn no_page_asks_while_the_refresh_is_off_until_the_operator_refreshes() {
