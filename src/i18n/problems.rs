@@ -191,6 +191,9 @@ texts! {
         read_log: Counted<1> =
             Counted { one: t("Examinez {0}\u{a0}: journal, puis réseau."), many: t("Examinez {0}\u{a0}: journaux, puis réseau.") },
             Counted { one: t("Read the log of {0}, then check its network."), many: t("Read the logs of {0}, then check their network.") };
+        read_logs_with_leader: Template<1> =
+            t("Examinez {0} et le leader\u{a0}: journaux, puis réseau."),
+            t("Read the logs of {0} and the leader, then check their network.");
         find_nodes =
             "Vérifiez que les nœuds sont démarrés, puis leurs journaux et le réseau qui y mène.",
             "Check that the nodes are running, then their logs and the network to them.";

@@ -426,7 +426,7 @@ impl Monitor {
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),
             is_surely_missed: diagnosis.peers.is_surely_missed(node),
             is_followed: diagnosis.peers.is_followed(node),
-            is_parted: self.tracks.parted.contains(&node),
+            is_parted: self.tracks.is_parted(node, diagnosis),
             reports_quorum: evidence.claim(node).quorum.is_some(),
             is_member: diagnosis.is_member(node),
             runs,

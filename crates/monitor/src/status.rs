@@ -99,7 +99,7 @@ pub struct NodeStatus {
     pub(crate) is_surely_missed: bool,
     /// Others still follow it, so a restart would cost them their leader.
     pub(crate) is_followed: bool,
-    /// It is cut off, and its links have not been known to work for all that time.
+    /// It is cut off, and its links have failed since then or are not known to work.
     pub(crate) is_parted: bool,
     /// It says whether it has a majority.
     pub(crate) reports_quorum: bool,

@@ -24,8 +24,6 @@ pub struct Tracks {
     pub seen_to_recur: BTreeSet<(usize, usize)>,
     /// For each node that is cut off: the peers to which its links have failed since then.
     pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
-    /// See [`crate::NodeStatus::is_parted`].
-    pub parted: BTreeSet<usize>,
     pub by_gateways: Option<Recorded>,
     pub experience: Experience,
 }
@@ -114,12 +112,6 @@ impl Tracks {
             let of_leader = diagnosis.leader_heard_at.map(|at| now.since(at).min(ANSWERS_WITHIN));
             let age = evidence.latency().max(of_leader).unwrap_or_default();
             tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
-        }
-        // Repaired links pass their tests before the node has rejoined.
-        if !tracks.cut_off.is_found() {
-            self.parted.remove(&node);
-        } else if !diagnosis.has_sound_links(node) {
-            self.parted.insert(node);
         }
 
         let failing_calls = seen(&tracks.failing_calls, failing_calls);
@@ -232,6 +224,12 @@ impl Tracks {
         let works = |peer: &usize| diagnosis.reaches(*peer, node) || diagnosis.reaches(node, *peer);
         let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
         if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
+    }
+
+    /// Returns whether the network may be why a node is cut off. Repaired links pass their tests before it has rejoined.
+    pub fn is_parted(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let has_lost_peer = self.lost_peers.get(&node).is_some_and(|lost| !lost.is_empty());
+        self.nodes[node].cut_off.is_found() && (has_lost_peer || !diagnosis.has_sound_links(node))
     }
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.

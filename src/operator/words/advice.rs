@@ -50,6 +50,9 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
         Remedy::Start => problems().start.fill([&nodes]),
         Remedy::Restart => text.restart.fill([&nodes]),
         Remedy::ReadLog if count == 0 => problems().see_logs.to_owned(),
+        Remedy::ReadLog if problem.is_some_and(|problem| problem.fault == Fault::CutOff) => {
+            text.read_logs_with_leader.fill([&nodes])
+        }
         Remedy::ReadLog => text.read_log.of(count).fill([&nodes]),
         Remedy::Unknown if count == 0 && status.answering() == 0 => text.find_nodes.to_owned(),
         Remedy::Unknown if count == 0 => text.find_cause.to_owned(),

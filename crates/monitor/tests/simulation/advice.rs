@@ -226,15 +226,22 @@ fn a_node_in_maintenance_is_needed_as_soon_as_travellers_fall_back_on_it_and_bef
 /// Regression test: a node whose disk hung was met with "Check the network".
 #[test]
 fn a_node_that_is_cut_off_although_its_links_pass_their_tests_has_its_log_read_unless_they_have_failed_before() {
-    for (cut_until, remedy) in [(0, Remedy::ReadLog), (6, Remedy::RepairLink), (10, Remedy::RepairLink)] {
+    // A node that has just started has no results yet.
+    let cases = [
+        (0, Some(false), Remedy::ReadLog),
+        (2, None, Remedy::ReadLog),
+        (6, Some(false), Remedy::RepairLink),
+        (10, Some(false), Remedy::RepairLink),
+    ];
+    for (passes_from, at_first, remedy) in cases {
         let mut observer = Observer::settled();
         observer.nodes[2].health.quorum = Some(false);
         for second in 0..10 {
-            let passed = second >= cut_until;
+            let passed = second >= passes_from;
             for (from, node) in observer.nodes.iter_mut().enumerate() {
                 let test = |peer| PeerTest {
                     peer,
-                    passed: Some(passed || (from != 2 && peer != 2)),
+                    passed: if passed || (from != 2 && peer != 2) { Some(true) } else { at_first },
                     is_own: true,
                     at: observer.now,
                 };
