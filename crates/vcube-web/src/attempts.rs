@@ -4,6 +4,7 @@ mod reading;
 mod replays;
 
 use std::hash::{BuildHasher as _, RandomState};
+use std::net::IpAddr;
 use std::ops::AddAssign;
 use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
@@ -68,8 +69,7 @@ pub struct Attempt {
 #[derive(Clone, Copy)]
 struct Identity {
     booking: Option<u64>,
-    /// `None` without a token.
-    caller: Option<u64>,
+    caller: u64,
     order: u64,
 }
 
@@ -87,6 +87,7 @@ impl Attempt {
         head: &Parts,
         call: &str,
         body: &[u8],
+        client: IpAddr,
         tally: &Arc<Mutex<Tally>>,
         page_timeout: Duration,
     ) -> Option<Self> {
@@ -96,7 +97,7 @@ impl Attempt {
         }
 
         let has_room = locked(tally).attempts.len() < MOST_KEPT;
-        let identity = has_room.then(|| Identity::of(head, call, body));
+        let identity = has_room.then(|| Identity::of(head, call, body, client));
         Some(Self { tally: tally.clone(), identity, began: Instant::now(), page_timeout, end: End::Open })
     }
 
@@ -113,9 +114,13 @@ impl Attempt {
 }
 
 impl Identity {
-    fn of(head: &Parts, call: &str, body: &[u8]) -> Self {
+    fn of(head: &Parts, call: &str, body: &[u8], client: IpAddr) -> Self {
         let token = head.headers.get(AUTHORIZATION).map(HeaderValue::as_bytes);
-        let caller = token.map(|token| HASHER.hash_one(token));
+        let caller = match token {
+            Some(token) => HASHER.hash_one(token),
+            // A backend without tokens takes the user from this header.
+            None => HASHER.hash_one((client, head.headers.get("x-user-id"))),
+        };
         let order = HASHER.hash_one((caller, body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
         let booking = head
@@ -169,7 +174,7 @@ impl Drop for Attempt {
         if let Some(Identity { booking, caller, order }) = self.identity.filter(|_| tally.attempts.len() < MOST_KEPT) {
             let began = clock::now().saturating_sub(waited);
             // What one caller brings about by itself counts as one order, whichever seats it wants.
-            let order = caller.filter(|_| matches!(outcome, Outcome::Blocked | Outcome::Abandoned)).unwrap_or(order);
+            let order = if matches!(outcome, Outcome::Blocked | Outcome::Abandoned) { caller } else { order };
             let booking = booking.filter(|_| outcome.is_failure() || waited < barely_in_time(self.page_timeout));
             tally.attempts.push(monitor::Attempt { booking, order, began, outcome });
         }
@@ -209,11 +214,12 @@ mod tests {
     use axum::http::Request;
 
     use super::*;
+    use crate::testing::VISITOR;
 
     const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
 
     fn begin(head: &Parts, call: &str, body: &[u8], tally: &Arc<Mutex<Tally>>) -> Option<Attempt> {
-        Attempt::begin(head, call, body, tally, PAGE_TIMEOUT)
+        Attempt::begin(head, call, body, VISITOR.address, tally, PAGE_TIMEOUT)
     }
 
     fn taken(tally: &Arc<Mutex<Tally>>) -> Tally {
@@ -311,7 +317,9 @@ mod tests {
     #[test]
     fn an_attempt_has_timed_out_when_pages_give_up_however_soon_that_is() {
         let (tally, timeout) = (Arc::default(), Duration::from_millis(800));
-        Attempt::begin(&head(Method::POST, None), "/reservations/", b"", &tally, timeout).unwrap().began -= timeout;
+        Attempt::begin(&head(Method::POST, None), "/reservations/", b"", VISITOR.address, &tally, timeout)
+            .unwrap()
+            .began -= timeout;
         assert_eq!(taken(&tally).attempts[0].outcome, Outcome::Unanswered);
     }
 
@@ -359,6 +367,21 @@ mod tests {
             let attempts = taken(&tally).attempts;
             assert_eq!(attempts[0].order == attempts[1].order, is_one, "{status}");
         }
+    }
+
+    /// Regression test: a script that had lost its token made the page say that bookings were failing.
+    #[test]
+    fn callers_without_a_token_are_told_apart_by_their_address_and_their_user() {
+        let caller = |seat: &[u8], address: [u8; 4], user: &str| {
+            let mut head = head(Method::POST, None);
+            head.headers.insert("x-user-id", user.parse().unwrap());
+            Identity::of(&head, "/reservations/", seat, address.into()).caller
+        };
+
+        let first = caller(b"1", [10, 0, 0, 1], "a");
+        assert_eq!(caller(b"2", [10, 0, 0, 1], "a"), first);
+        assert_ne!(caller(b"1", [10, 0, 0, 2], "a"), first);
+        assert_ne!(caller(b"1", [10, 0, 0, 1], "b"), first);
     }
 
     #[test]

@@ -167,7 +167,7 @@ impl Gateway {
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let mut watch = Watch {
-            attempt: Attempt::begin(&head, call, &body, &node.attempts, self.page_timeout),
+            attempt: Attempt::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout),
             reading: Reading::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout),
         };
         let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
