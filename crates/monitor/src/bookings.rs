@@ -4,8 +4,10 @@
 //! taken seat with 500, so a node is blamed only in contrast to another that serves.
 
 mod account;
+mod attempt;
 mod excuses;
 mod outage;
+mod reliance;
 mod repetitions;
 mod shutout;
 mod stand_ins;
@@ -20,52 +22,21 @@ use crate::streak::Streak;
 use crate::suspect::Suspect;
 use crate::{Bookings, Failing, FailsAt, Failures, Leader, Status};
 pub use account::{Account, Standing, Verdict};
+pub use attempt::{Attempt, Outcome};
 pub(crate) use excuses::has_other_problem;
 use excuses::{
     Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_stop, nodes_to_try, reports_quorum,
 };
 use outage::Outage;
+use reliance::Reliance;
+pub use reliance::ReliedOn;
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
 pub use shutout::ReadAccount;
 use shutout::Shutout;
-pub use stand_ins::ReliedOn;
 use stand_ins::StandIns;
-
-/// An attempt to book that has ended at a node. One that is refused for another reason than a taken seat is left out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Attempt {
-    /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
-    pub booking: Option<u64>,
-    /// Identifies who wants which seat, or only who if it was blocked or impatient. It stays the same when a traveller tries again.
-    pub order: u64,
-    pub began: Timestamp,
-    pub outcome: Outcome,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    Succeeded,
-    /// Its seat was taken. That shows no more than that the request was sound, and has had its answer.
-    Taken,
-    /// It was answered with a server error.
-    Failed,
-    /// Its client has left before its time was up. Another node may merely have been asked first, so it is held against none.
-    Abandoned,
-    /// It was turned away by a limiter or a firewall. A client can bring that about at one node, so it is held against none.
-    Blocked,
-    /// It was answered with 421, 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
-    Unavailable,
-    /// It has had no answer for as long as pages wait.
-    Unanswered,
-}
-
-impl Outcome {
-    pub const fn is_failure(self) -> bool {
-        !matches!(self, Self::Succeeded | Self::Taken)
-    }
-}
+pub use stand_ins::{Errand, Service};
 
 /// What a record takes of the attempts to book, or to read.
 #[derive(Clone, Copy, Debug, Default)]
@@ -137,6 +108,7 @@ pub struct Ledger {
     reads: FailedReads,
     shutout: Shutout,
     outage: Outage,
+    reliance: Reliance,
     stand_ins: StandIns,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
@@ -180,13 +152,13 @@ impl Ledger {
 
     /// Continues what travellers needed then, until another node takes a booking.
     pub fn resume_reliance(&mut self, groups: ReliedOn, at: Timestamp) {
-        self.stand_ins.resume(groups, at);
+        self.reliance.resume(groups, at);
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);
-        self.stand_ins.follow(status);
+        self.reliance.follow(status);
 
         let with = |outcome| attempts.iter().filter(move |(_, attempt)| attempt.outcome == outcome);
         for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome.is_failure()) {
@@ -196,11 +168,13 @@ impl Ledger {
             if let Some(suspect) = self.suspects.get_mut(node) {
                 suspect.find_taken(now);
             }
+            self.stand_ins.note_answer(Errand::Booking, *node, now);
             self.serve(*node, attempt.booking, now);
         }
         for (node, attempt) in with(Outcome::Succeeded) {
             self.note_sent_here(attempt.began);
-            self.stand_ins.note_booking(*node, now);
+            self.reliance.note_booking(*node, now);
+            self.stand_ins.note_success(Errand::Booking, *node, now);
             self.succeed(*node, attempt.booking, now);
         }
     }
@@ -210,13 +184,19 @@ impl Ledger {
         // An older backend may answer a route that it lacks with 500.
         let is_telling = reports_quorum(node, status);
         match read.outcome {
-            ReadOutcome::Served => self.reads.serve(node, read.kind),
+            ReadOutcome::Served | ReadOutcome::Abandoned { was_served: true } => self.reads.serve(node, read.kind),
             ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
-            _ if is_telling => self.reads.fail(node, read, now),
-            ReadOutcome::Failed | ReadOutcome::Unanswered => {}
+            ReadOutcome::Failed | ReadOutcome::Unanswered => {
+                self.stand_ins.note_failure(Errand::Before(read.kind), node, now);
+                if is_telling {
+                    self.reads.fail(node, read, now);
+                }
+            }
+            ReadOutcome::Abandoned { was_served: false } => {}
         }
         if !read.outcome.is_failure() {
-            self.stand_ins.note_read(node, read.kind, now);
+            self.reliance.note_served(node, now);
+            self.stand_ins.note_success(Errand::Before(read.kind), node, now);
         }
 
         let Step::Load(kind) = read.kind else { return };
@@ -239,7 +219,7 @@ impl Ledger {
 
     fn note_uncounted_success(&mut self, sent_at: Timestamp, confirmed_at: Timestamp) {
         self.succeeded_here_at = Some(confirmed_at);
-        self.stand_ins.note_use(confirmed_at);
+        self.reliance.note_use(confirmed_at);
         self.note_sent_here(sent_at);
         self.hear_of_success(confirmed_at);
     }
@@ -297,7 +277,6 @@ impl Ledger {
     /// Holds the `failures` of a booking against their nodes. It was sound, because another `node` has served it.
     fn contrast(&mut self, failures: &[Unserved], node: usize) {
         for failed in failures {
-            self.stand_ins.note_failure(node, failed);
             // Other gateways do not say how, but without any success since, its seat was taken.
             let was_taken = self.succeeded_at < Some(failed.attempt.began);
             // An attempt that was lost to an outage may end long after that.
@@ -370,7 +349,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            relied_on: self.stand_ins.review(&self.reads, now),
+            relied_on: self.reliance.review(&mut self.stand_ins, now),
         }
     }
 
@@ -412,6 +391,7 @@ impl Ledger {
         // The gateway's own calls show sooner than travellers do that a node has recovered.
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
+        self.stand_ins.forget(|node| status.is_stopped() || is_gone(node, status), now);
 
         self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
     }
@@ -419,6 +399,10 @@ impl Ledger {
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
         if status.bookings == Bookings::No {
             self.lost_at = Some(now);
+        }
+        // One that was merely sent on to the leader has not failed.
+        if matches!(attempt.outcome, Outcome::Failed | Outcome::Unanswered) {
+            self.stand_ins.note_failure(Errand::Booking, node, now);
         }
 
         let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
@@ -430,6 +414,9 @@ impl Ledger {
         };
         // An attempt that hangs ends long after its booking may have succeeded at another node.
         let row = row.filter(|_| self.succeeded_at <= Some(attempt.began));
+        let is_overtaken = attempt.booking.is_some_and(|one| self.repetitions.is_overtaken(one, self.succeeded_at));
+        let is_own_trouble = is_overtaken && self.repetitions.fails_alone(attempt.booking, self.succeeded_at);
+        let row = row.filter(|row| matches!(row, Row::Explained) || !is_own_trouble);
         if let Some(row) = row {
             self.streak_of(row).fail(attempt, now);
         }
@@ -442,9 +429,12 @@ impl Ledger {
             self.suspects.entry(node).or_default().fail(attempt, self.are_gateways_parted, now);
         }
 
-        let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else { return };
+        let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node || is_overtaken) else {
+            return;
+        };
         let follows = self.repetitions.last_answer_until(attempt.began);
-        self.repetitions.note_failure(Unserved { booking, node, attempt, follows, at: now, row, is_fault_of_node });
+        let failed = Unserved { booking, node, attempt, follows, at: now, row, is_fault_of_node, is_overtaken };
+        self.repetitions.note_failure(failed);
         // It may also end after the one that has taken its place.
         if let Some(other) = self.repetitions.served_by(booking) {
             self.hear_of_served(booking, other);

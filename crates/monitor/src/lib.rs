@@ -27,7 +27,8 @@
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
 //! | `bookings::excuses` | which known problems account for them |
-//! | `bookings::stand_ins` | which nodes travellers depend on |
+//! | `bookings::reliance` | which nodes travellers depend on |
+//! | `bookings::stand_ins` | whether they fall back on one that is out of service |
 //! | `bookings::outage` | when failures at several steps are one problem |
 //! | `bookings::shutout` | when travellers do not get as far as an attempt |
 //! | `reads` | which nodes fail what a traveller has to do before booking |
@@ -69,7 +70,8 @@ mod unlisted;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{
-    Account, Attempt, Attempts, Experience, Ledger, Outcome, ReadAccount, ReliedOn, Standing, Verdict, remember,
+    Account, Attempt, Attempts, Errand, Experience, Ledger, Outcome, ReadAccount, ReliedOn, Service, Standing, Verdict,
+    remember,
 };
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names};

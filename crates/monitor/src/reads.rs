@@ -75,11 +75,17 @@ pub enum ReadOutcome {
     ServedLate,
     Failed,
     Unanswered,
+    /// Its client has left before its time was up, as a load balancer with a short timeout does, or a page that another node has
+    /// served. That is held against no node, but its traveller has nothing of it, even if it `was_served` afterwards.
+    Abandoned {
+        was_served: bool,
+    },
 }
 
 impl ReadOutcome {
+    /// Returns whether its traveller has gone without.
     pub const fn is_failure(self) -> bool {
-        matches!(self, Self::Failed | Self::Unanswered)
+        !matches!(self, Self::Served | Self::ServedLate)
     }
 }
 
@@ -87,7 +93,7 @@ impl ReadOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAttempt {
     pub kind: Step,
-    /// Identifies who wants which list, or which account. It stays the same when a traveller tries again.
+    /// Identifies who wants which list or which account, or only who if it was abandoned. It stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,
     pub outcome: ReadOutcome,
@@ -144,12 +150,6 @@ impl FailedReads {
     /// Forgets the failures that another problem may explain, unless they were a problem before it.
     pub fn excuse(&mut self, is_explained: impl Fn(usize) -> bool) {
         self.0.retain(|(node, _), failures| failures.is_long() || !is_explained(*node));
-    }
-
-    /// Returns the nodes that have failed their last read of this `step`, unless that may be one traveller's mistake.
-    pub fn failing(&self, step: Step) -> impl Iterator<Item = usize> {
-        let telling = self.0.iter().filter(move |((_, kind), failures)| *kind == step && failures.sole_order.is_none());
-        telling.map(|((node, _), _)| *node)
     }
 
     /// Returns the nodes that have failed enough of them for a problem, at a step that `counts`.

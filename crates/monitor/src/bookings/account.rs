@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use failover::Timestamp;
 
+use super::stand_ins::Services;
 use super::{Ledger, is_gone};
 use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
 use crate::streak::Streak;
@@ -31,6 +32,8 @@ pub struct Account {
     pub served: Vec<(u64, usize)>,
     pub verdicts: BTreeMap<usize, Verdict>,
     pub reads: ByRead<ReadAccount>,
+    /// Earlier versions do not say.
+    pub services: Services,
 }
 
 /// Whether a node fails bookings. Each gateway adopts the newest verdict of any, so none is lost with the gateway that found it.
@@ -73,6 +76,7 @@ impl Ledger {
             served: self.answers.clone(),
             verdicts: self.verdicts.clone(),
             reads: self.shutout.account(),
+            services: self.stand_ins.account(),
         }
     }
 
@@ -88,6 +92,7 @@ impl Ledger {
         self.misses_gateway = accounts.iter().any(|account| account.is_outdated);
         self.are_gateways_parted = self.misses_gateway || accounts.iter().any(|account| account.misses_gateway);
         self.shutout.hear(accounts.iter().map(|account| &account.reads));
+        self.stand_ins.hear(accounts.iter().map(|account| account.services.clone()));
 
         for account in accounts {
             for (booking, node) in &account.served {

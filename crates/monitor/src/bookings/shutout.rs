@@ -81,7 +81,7 @@ impl Shutout {
         if to_try.contains(&node) {
             kind.failing.insert(node, now);
         }
-        if kind.turns_all_away(Some(to_try)) && (is_telling || outcome == Outcome::Unanswered) {
+        if kind.turns_all_away(Some(to_try)) && (is_telling || read.outcome != ReadOutcome::Failed) {
             kind.streak.fail(attempt, now);
         }
     }

@@ -1,186 +1,160 @@
-//! Whether travellers depend on nodes that the majority could spare.
+//! Whether travellers fall back on a node that is out of service.
 //!
-//! They do if their gateway can count on only a few nodes, or if a node that they ask last serves what the others fail. That shows
-//! at the first such request, and also right after an election, whereas it takes several requests to blame another node.
+//! Pages ask such a node last, so it is needed if it serves what another has just failed. That shows at the first such request,
+//! whereas it takes several to blame a node. A page may ask each node through another gateway, so the gateways compare notes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use super::{Outcome, Unserved};
 use crate::policy::{BOOKING_COUNTS_FOR, FAILING_IS_FORGOTTEN_AFTER};
-use crate::reads::{FailedReads, Step};
-use crate::status::majority;
-use crate::{Contact, Key, NodeStatus, Status};
+use crate::reads::{Read, Step};
 
-/// Groups of nodes. Travellers need at least one node of each group.
-pub type ReliedOn = BTreeSet<BTreeSet<usize>>;
+/// What a traveller needs a node for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Errand {
+    Before(Step),
+    Booking,
+}
 
-/// What nodes have served in place of others.
+impl Errand {
+    pub const ALL: [Self; 4] = [
+        Self::Before(Step::SignIn),
+        Self::Before(Step::Load(Read::Departures)),
+        Self::Before(Step::Load(Read::Seats)),
+        Self::Booking,
+    ];
+
+    /// Returns the name by which gateways speak of it.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Before(Step::SignIn) => "sign-in",
+            Self::Before(Step::Load(read)) => read.as_str(),
+            Self::Booking => "booking",
+        }
+    }
+}
+
+/// How the nodes have lately done one errand at one gateway.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Service {
+    /// The node that has served last, and when.
+    pub served: Option<(usize, Timestamp)>,
+    /// When each node has last failed, unless it has served since.
+    pub failed_at: BTreeMap<usize, Timestamp>,
+}
+
+pub type Services = BTreeMap<Errand, Service>;
+
 #[derive(Debug, Default)]
 pub struct StandIns {
-    choice: Choice,
-    /// When a traveller was last served through this gateway.
-    used_at: Option<Timestamp>,
-    /// While no node is fit: the last few that were, and those that have served since. Each has the time of its last use.
-    remaining: BTreeMap<usize, Timestamp>,
-    /// For each node: when another last failed a booking that it then served.
-    bookings: BTreeMap<usize, Timestamp>,
-    /// The node that has taken the last booking, if it was out of service.
-    last_taker: Option<usize>,
-    /// The steps whose last read was served by a node that was out of service.
-    reads: BTreeMap<Step, FallbackRead>,
-    inherited: Inherited,
+    here: Services,
+    /// What each gateway has last said.
+    heard: Vec<Services>,
+    /// The nodes that have lately served an errand here. Any may be taken out of service next.
+    candidates: BTreeMap<(Errand, usize), Candidate>,
 }
 
-/// What travellers needed when an earlier run ended. The record does not say why.
 #[derive(Debug, Default)]
-struct Inherited {
-    groups: ReliedOn,
-    ended: Timestamp,
-}
-
-/// Where travellers can turn, by the last status.
-#[derive(Debug, Default)]
-struct Choice {
-    /// The observer has had the time to find the problems of the nodes.
-    is_known: bool,
-    /// The nodes in service that are not known to fail travellers here.
-    fit: BTreeSet<usize>,
-    /// So few are fit that the cluster could survive the loss of them all, and it has a majority.
-    is_narrow: bool,
-    /// Pages ask these last.
-    out_of_service: BTreeSet<usize>,
-}
-
-/// Nothing identifies a read, but pages send one to a node that is out of service only if the others keep them waiting or fail.
-#[derive(Debug)]
-struct FallbackRead {
-    node: usize,
-    at: Timestamp,
-    /// Another node was seen to fail this step at about that time.
-    was_needed: bool,
+struct Candidate {
+    served_at: Timestamp,
+    /// When it was last in service. Until then, pages may have asked it first.
+    in_service_at: Timestamp,
+    /// When it last served in place of another.
+    needed_at: Option<Timestamp>,
+    /// The other has failed through this gateway, whose way to it may be at fault. A success elsewhere then shows nothing.
+    was_needed_here: bool,
+    /// When another node last served.
+    relieved_at: Option<Timestamp>,
 }
 
 impl StandIns {
-    /// Takes what travellers needed when an earlier run ended `at` this time.
-    pub fn resume(&mut self, groups: ReliedOn, at: Timestamp) {
-        if !groups.is_empty() {
-            self.note_use(at);
-        }
-        self.inherited = Inherited { groups, ended: at };
+    pub fn note_failure(&mut self, errand: Errand, node: usize, now: Timestamp) {
+        self.here.entry(errand).or_default().failed_at.insert(node, now);
     }
 
-    /// Takes the status by which the following requests are judged.
-    pub fn follow(&mut self, status: &Status) {
-        let before = std::mem::replace(&mut self.choice, Choice::of(status));
-        if !self.choice.is_exhausted() {
-            return self.remaining.clear();
-        }
-
-        if let Some(used_at) = self.used_at.filter(|_| before.is_narrow) {
-            self.remaining.extend(before.fit.into_iter().map(|node| (node, used_at)));
-        }
-        self.remaining.retain(|node, _| status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Lost));
+    pub fn note_success(&mut self, errand: Errand, node: usize, now: Timestamp) {
+        let service = self.here.entry(errand).or_default();
+        service.served = Some((node, now));
+        service.failed_at.remove(&node);
+        self.note_answer(errand, node, now);
     }
 
-    pub fn note_use(&mut self, at: Timestamp) {
-        self.used_at = self.used_at.max(Some(at));
-    }
-
-    /// Takes an attempt of a booking that this `node` has served. One that was merely sent on to the leader has not failed.
-    pub fn note_failure(&mut self, node: usize, failed: &Unserved) {
-        if failed.node != node && matches!(failed.attempt.outcome, Outcome::Failed | Outcome::Unanswered) {
-            self.bookings.insert(node, failed.at);
+    /// Takes an answer that is of use to a traveller. If it only says that a seat is taken, it relieves no other node.
+    pub fn note_answer(&mut self, errand: Errand, node: usize, now: Timestamp) {
+        let candidate = self.candidates.entry((errand, node)).or_default();
+        candidate.served_at = now;
+        // Pages cease to ask the nodes that have failed them, so the need goes on without further failures.
+        if candidate.awaits_relief() {
+            candidate.needed_at = Some(now);
         }
     }
 
-    /// Takes a booking that any node has taken.
-    pub fn note_booking(&mut self, node: usize, now: Timestamp) {
-        let taker = self.choice.out_of_service.get(&node).copied();
-        if std::mem::replace(&mut self.last_taker, taker) != taker {
-            self.bookings.retain(|_, at| now.since(*at) <= BOOKING_COUNTS_FOR);
-        }
-        self.inherited.groups.retain(|group| group.contains(&node));
-        self.note_served(node, now);
-    }
-
-    /// Takes a read that any node has served.
-    pub fn note_read(&mut self, node: usize, step: Step, now: Timestamp) {
-        if self.choice.out_of_service.contains(&node) {
-            let was_needed = self.reads.get(&step).is_some_and(|last| last.node == node && last.was_needed);
-            self.reads.insert(step, FallbackRead { node, at: now, was_needed });
-        } else {
-            self.reads.remove(&step);
-        }
-        self.note_served(node, now);
-    }
-
-    fn note_served(&mut self, node: usize, now: Timestamp) {
-        self.note_use(now);
-        if self.choice.is_exhausted() {
-            self.remaining.insert(node, now);
+    /// Forgets old failures, and those of each node that `begins_anew`.
+    pub fn forget(&mut self, begins_anew: impl Fn(usize) -> bool, now: Timestamp) {
+        for service in self.here.values_mut() {
+            service.failed_at.retain(|node, at| !begins_anew(*node) && now.since(*at) <= BOOKING_COUNTS_FOR);
         }
     }
 
-    /// Returns what travellers need. A pause in their requests does not show that they have ceased to.
-    pub fn review(&mut self, failed: &FailedReads, now: Timestamp) -> ReliedOn {
-        let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
-        self.remaining.retain(|_, at| is_recent(*at));
-        self.reads.retain(|_, read| is_recent(read.at));
-        for (step, read) in &mut self.reads {
-            let fails_elsewhere = failed.failing(*step).any(|other| other != read.node);
-            read.was_needed |= fails_elsewhere && now.since(read.at) <= BOOKING_COUNTS_FOR;
-        }
-
-        let Choice { is_known, fit, is_narrow, out_of_service } = &self.choice;
-        let Inherited { groups: inherited, ended } = &mut self.inherited;
-        inherited.retain(|group| is_recent(*ended) && (!is_known || fit.is_empty() || group.is_subset(out_of_service)));
-        let mut groups = inherited.clone();
-
-        // One that is not fit cannot take the place of another.
-        let stand_ins = self.stand_ins(now).filter(|node| out_of_service.contains(node));
-        groups.extend(stand_ins.chain(self.remaining.keys().copied()).map(|node| BTreeSet::from([node])));
-        if *is_narrow && !fit.is_empty() && self.used_at.is_some_and(is_recent) {
-            groups.insert(fit.clone());
-        }
-        groups
+    /// Returns what to tell the other gateways.
+    pub fn account(&self) -> Services {
+        self.here.clone()
     }
 
-    /// Returns the nodes that have served what another has failed, and have not been relieved since.
-    fn stand_ins(&self, now: Timestamp) -> impl Iterator<Item = usize> {
-        let by_bookings = self.bookings.iter().filter(move |(node, at)| {
-            let is_relieved = self.last_taker != Some(**node);
-            now.since(**at) <= if is_relieved { BOOKING_COUNTS_FOR } else { FAILING_IS_FORGOTTEN_AFTER }
+    pub fn hear(&mut self, accounts: impl Iterator<Item = Services>) {
+        self.heard = accounts.collect();
+    }
+
+    /// Returns those of the nodes that are `out_of_service` which travellers need. A pause in their requests does not end that, and
+    /// neither does a single success of nodes that fail most of them.
+    pub fn review(&mut self, out_of_service: &BTreeSet<usize>, now: Timestamp) -> BTreeSet<usize> {
+        let mut needed = BTreeSet::new();
+        self.candidates.retain(|(errand, node), candidate| {
+            if out_of_service.contains(node) {
+                let heard = self.heard.iter().filter_map(|services| services.get(errand));
+                candidate.compare(*node, self.here.get(errand), heard);
+            } else {
+                *candidate = Candidate { served_at: candidate.served_at, in_service_at: now, ..Candidate::default() };
+            }
+
+            let is_needed = candidate.is_needed(now);
+            needed.extend(is_needed.then_some(*node));
+            // A request that hangs fails long after its traveller was served.
+            is_needed || now.since(candidate.served_at) <= BOOKING_COUNTS_FOR
         });
-        let by_reads = self.reads.values().filter(|read| read.was_needed);
-        by_bookings.map(|(node, _)| *node).chain(by_reads.map(|read| read.node))
+        needed
     }
 }
 
-impl Choice {
-    fn of(status: &Status) -> Self {
-        let fit: BTreeSet<usize> = (0..status.nodes.len()).filter(|node| is_fit(*node, status)).collect();
-        let are_few = status.total > 1 && fit.len() < majority(status.size).min(status.total);
-        Self {
-            is_known: status.is_complete,
-            is_narrow: are_few && !(status.is_stopped() && status.reports_quorum),
-            fit,
-            out_of_service: BTreeSet::from_iter(status.nodes_where(NodeStatus::is_out_of_service)),
+impl Candidate {
+    /// Takes how the other nodes have done the errand that this `node` has served.
+    fn compare<'a>(
+        &mut self,
+        node: usize,
+        here: Option<&'a Service>,
+        heard: impl Iterator<Item = &'a Service> + Clone,
+    ) {
+        let served_at = self.served_at;
+        let is_near = |at: Timestamp| at.since(served_at).max(served_at.since(at)) <= BOOKING_COUNTS_FOR;
+        let has_failure =
+            |service: &Service| service.failed_at.iter().any(|(other, at)| *other != node && is_near(*at));
+        self.was_needed_here |= here.is_some_and(has_failure);
+        if here.into_iter().chain(heard.clone()).any(has_failure) {
+            self.needed_at = Some(served_at);
         }
+
+        let witnesses = here.into_iter().chain(heard.filter(|_| !self.was_needed_here));
+        let reliefs = witnesses.filter_map(|service| service.served).filter(|(other, _)| *other != node);
+        self.relieved_at = self.relieved_at.max(reliefs.map(|(_, at)| at).max());
     }
 
-    /// Returns whether travellers have only nodes with a problem, although the cluster has a majority.
-    fn is_exhausted(&self) -> bool {
-        self.is_narrow && self.fit.is_empty()
+    fn awaits_relief(&self) -> bool {
+        self.needed_at > Some(self.in_service_at) && self.relieved_at <= self.needed_at
     }
-}
 
-fn is_fit(index: usize, status: &Status) -> bool {
-    let node = &status.nodes[index];
-    let serves = node.is_member
-        && node.contact.answers_well()
-        && node.problems.iter().all(|problem| problem.key == Key::Slow(index))
-        && status.link_to_leader(index).is_none_or(|(one, other)| status.problem(Key::Link(one, other)).is_none());
-    !node.is_out_of_service() && (serves || node.contact == Contact::Unchecked)
+    fn is_needed(&self, now: Timestamp) -> bool {
+        let lasts = if self.awaits_relief() { FAILING_IS_FORGOTTEN_AFTER } else { BOOKING_COUNTS_FOR };
+        self.needed_at.is_some_and(|at| now.since(at) < lasts)
+    }
 }

@@ -43,6 +43,22 @@ pub fn blamed_after(
     ledger.review(second(ended)).failing_nodes.into_keys().collect()
 }
 
+/// Regression test: one traveller's locked seat was a new outage after each booking of somebody else.
+#[test]
+fn a_booking_that_goes_on_hanging_after_another_has_succeeded_is_no_outage_unless_it_is_new_or_not_alone() {
+    let page = after(0, &[]);
+    for (hanging, is_failing) in [(vec![1], false), (vec![3], true), (vec![1, 2], true)] {
+        let mut ledger = Ledger::default();
+        ledger.count(&[1, 2].map(|booking| (0, keyed(booking, Outcome::Unanswered))), page.status(), second(6));
+        ledger.count(&[(0, keyed(7, Outcome::Succeeded))], page.status(), second(7));
+        for at in (8..60).step_by(5) {
+            let repeated = |booking: &u64| (0, Attempt { began: second(at), ..keyed(*booking, Outcome::Unanswered) });
+            ledger.count(&Vec::from_iter(hanging.iter().map(repeated)), page.status(), second(at + 5));
+        }
+        assert_eq!(ledger.review(second(65)).failures.is_some(), is_failing, "{hanging:?}");
+    }
+}
+
 #[test]
 fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
     let page = after(30, &[(2, Killed)]);

@@ -177,6 +177,21 @@ fn an_outage_goes_on_while_travellers_fail_at_the_next_step_and_ends_if_they_do_
     }
 }
 
+/// Regression test: bookings were said to work while a load balancer gave up on all seats after 3 s.
+#[test]
+fn reads_that_are_abandoned_at_every_node_shut_travellers_out_unless_one_is_served_and_blame_no_node() {
+    let page = after(0, &[]);
+    for was_served in [false, true] {
+        let abandoned = [0, 1, 2].map(|node| (node, Read::Seats, ReadOutcome::Abandoned { was_served }));
+        assert!(shuts_out(page.status(), &abandoned));
+        assert!(!shuts_out(page.status(), &[&abandoned[..], &[(0, Read::Seats, ReadOutcome::Served)]].concat()));
+
+        let mut ledger = Ledger::default();
+        (1..30).for_each(|at| count(&mut ledger, &page, at, abandoned[0]));
+        assert!(ledger.review(second(30)).failing_nodes.is_empty());
+    }
+}
+
 #[test]
 fn clients_that_leave_a_sound_node_untried_do_not_show_that_nobody_gets_the_seats() {
     assert!(!shuts_out(after(0, &[]).status(), &[0, 1].map(|node| (node, Read::Seats, ReadOutcome::Failed))));

@@ -1,6 +1,6 @@
 //! Which nodes a gateway finds that its travellers need, although the majority could spare them.
 
-use monitor::{Ledger, Outcome, Read, ReadOutcome};
+use monitor::{Ledger, Outcome, Read, ReadAttempt, ReadOutcome, Step};
 
 use crate::cluster::{Class, Defect, Effect};
 use crate::ledger::{blamed_after, second};
@@ -28,7 +28,7 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
     let cases = [
         (Outcome::Failed, 2, 2, [true, true, false]),
         (Outcome::Failed, 2, 1, [true, false, false]),
-        (Outcome::Failed, 1, 2, [false; 3]),
+        (Outcome::Failed, 0, 2, [false; 3]),
         (Outcome::Unavailable, 2, 2, [false; 3]),
     ];
     for (first, taker, next_taker, expected) in cases {
@@ -36,8 +36,15 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
         blamed_after(&mut ledger, &page, (1, 1), &[(0, first), (taker, Outcome::Succeeded)]);
         blamed_after(&mut ledger, &page, (9, 9), &[(next_taker, Outcome::Succeeded)]);
         let expected = expected.map(|is_needed| Vec::from_iter(is_needed.then_some(2)));
-        assert_eq!([10, 32, 602].map(|at| needed(&mut ledger, at)), expected, "{first:?}, {taker}, {next_taker}");
+        assert_eq!([10, 32, 609].map(|at| needed(&mut ledger, at)), expected, "{first:?}, {taker}, {next_taker}");
     }
+}
+
+#[test]
+fn a_node_that_finds_a_seat_taken_after_another_has_failed_is_needed_too() {
+    let mut ledger = Ledger::default();
+    blamed_after(&mut ledger, &without_service(&[2]), (1, 1), &[(0, Outcome::Failed), (2, Outcome::Taken)]);
+    assert_eq!(needed(&mut ledger, 2), [2]);
 }
 
 #[test]
@@ -74,6 +81,96 @@ fn a_node_that_is_out_of_service_is_needed_for_ten_minutes_after_it_has_served_a
             needed(&mut ledger, at)
         };
         assert_eq!([6, 600, 601].map(&mut needed_at), [stand_ins.clone(), stand_ins, vec![]]);
+    }
+}
+
+/// Ends a request of a traveller at a node: a booking, unless it is a `step` before one.
+fn ask(ledger: &mut Ledger, page: &Page, at: u64, step: Option<Step>, (node, is_served): (usize, bool)) {
+    let Some(kind) = step else {
+        blamed_after(ledger, page, (at, at), &[(node, if is_served { Outcome::Succeeded } else { Outcome::Failed })]);
+        return;
+    };
+    let outcome = if is_served { ReadOutcome::Served } else { ReadOutcome::Failed };
+    ledger.count_read(node, ReadAttempt { kind, order: at, began: second(at), outcome }, page.status(), second(at));
+    blamed_after(ledger, page, (at, at), &[]);
+}
+
+const ERRANDS: [Option<Step>; 4] =
+    [Some(Step::SignIn), Some(Step::Load(Read::Departures)), Some(Step::Load(Read::Seats)), None];
+
+/// Regression test: with two gateways, it was "safe to stop", and stopping it ended all bookings.
+#[test]
+fn a_node_is_needed_if_it_serves_at_one_gateway_what_others_fail_at_another_until_they_serve_it_there() {
+    let page = without_service(&[1]);
+    for step in ERRANDS {
+        let (mut failing, mut serving) = (Ledger::default(), Ledger::default());
+        ask(&mut failing, &page, 1, step, (0, false));
+        ask(&mut serving, &page, 1, step, (1, true));
+        serving.hear(&[failing.account()], page.status());
+        assert_eq!([2, 100].map(|at| needed(&mut serving, at)), [[1], [1]], "{step:?}");
+
+        ask(&mut failing, &page, 101, step, (0, true));
+        serving.hear(&[failing.account()], page.status());
+        assert!(needed(&mut serving, 102).is_empty(), "{step:?}");
+    }
+}
+
+#[test]
+fn a_success_at_another_gateway_does_not_relieve_a_node_that_serves_what_others_fail_at_this_one() {
+    let page = without_service(&[2]);
+    for step in ERRANDS {
+        let (mut troubled, mut sound) = (Ledger::default(), Ledger::default());
+        ask(&mut troubled, &page, 1, step, (0, false));
+        ask(&mut troubled, &page, 1, step, (2, true));
+        ask(&mut sound, &page, 2, step, (0, true));
+        troubled.hear(&[sound.account()], page.status());
+        assert_eq!([3, 100].map(|at| needed(&mut troubled, at)), [[2], [2]], "{step:?}");
+    }
+}
+
+/// Regression test: it was "safe to stop" after each read that the others served, which was one in six.
+#[test]
+fn a_node_stays_needed_while_the_others_serve_only_now_and_then() {
+    let page = without_service(&[2]);
+    for step in ERRANDS {
+        let mut ledger = Ledger::default();
+        for at in 1..100 {
+            ask(&mut ledger, &page, at, step, (0, at % 6 == 0));
+            if at % 6 != 0 {
+                ask(&mut ledger, &page, at, step, (2, true));
+            }
+            assert_eq!(needed(&mut ledger, at), [2], "{step:?} at {at} s");
+        }
+    }
+}
+
+#[test]
+fn what_a_node_has_served_in_service_or_in_an_earlier_maintenance_counts_for_half_a_minute_at_most() {
+    let (well, page) = (without_service(&[]), without_service(&[2]));
+    for first in [&well, &page] {
+        let mut ledger = Ledger::default();
+        ask(&mut ledger, first, 1, None, (0, false));
+        ask(&mut ledger, first, 1, None, (2, true));
+        ask(&mut ledger, &well, 5, None, (2, true));
+
+        ledger.count(&[], page.status(), second(6));
+        assert_eq!([6, 35].map(|at| needed(&mut ledger, at) == [2]), [true, false]);
+    }
+}
+
+#[test]
+fn a_node_that_is_taken_out_is_not_needed_for_its_own_failures_or_those_of_a_node_that_has_died() {
+    let (well, mut page) = (without_service(&[]), without_service(&[2]));
+    page.cluster.defects.push((1, Defect::Killed));
+    page.pass(15);
+
+    for (failing, expected) in [(0, vec![2]), (1, vec![]), (2, vec![])] {
+        let mut ledger = Ledger::default();
+        ask(&mut ledger, &well, 1, None, (failing, false));
+        ask(&mut ledger, &well, 2, None, (2, true));
+        ledger.count(&[], page.status(), second(3));
+        let alone = ledger.review(second(3)).relied_on.into_iter().flatten().filter(|node| *node == 2);
+        assert_eq!(Vec::from_iter(alone), expected, "node {failing}");
     }
 }
 

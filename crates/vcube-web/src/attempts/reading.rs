@@ -13,7 +13,7 @@ use axum::http::{HeaderMap, Method, StatusCode};
 use monitor::{Read, ReadAttempt, ReadOutcome, Step};
 use serde::Deserialize;
 
-use super::{HASHER, MOST_KEPT, Tally, patience, time_limit};
+use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, Tally, patience, time_limit};
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -22,7 +22,8 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 pub struct Reading {
     tally: Arc<Mutex<Tally>>,
     kind: Step,
-    /// See [`ReadAttempt::order`].
+    /// Who asks, and for what. See [`ReadAttempt::order`].
+    caller: u64,
     order: u64,
     began: Instant,
     /// A client that leaves sooner may have been served by another node.
@@ -31,6 +32,11 @@ pub struct Reading {
     due: Instant,
     /// Since when it waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
+    /// For how much longer it may wait for parts of the body. A page goes on for minutes while any arrive, but people do not.
+    /// `None` once that time is over, and the read has been counted as unanswered.
+    body_may_take: Option<Duration>,
+    /// Its client has left before the response.
+    is_abandoned: bool,
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
     /// The body is that of a success, can be read here, and has yet to show that it is JSON.
@@ -53,23 +59,32 @@ impl Reading {
             return None;
         }
 
+        let caller = HASHER.hash_one((client, head.headers.get(AUTHORIZATION)));
         let order = match kind {
             Step::SignIn => HASHER.hash_one((client, account(body))),
-            Step::Load(_) => HASHER.hash_one((client, head.headers.get(AUTHORIZATION), path)),
+            Step::Load(_) => HASHER.hash_one((caller, path)),
         };
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
         Some(Self {
             tally: tally.clone(),
             kind,
+            caller,
             order,
             began,
             patience,
             due,
             waits_since: Some(began),
+            body_may_take: Some(2 * time_limit(page_timeout)),
+            is_abandoned: false,
             outcome: None,
             awaits_json: false,
         })
+    }
+
+    /// Records that its client has left, and that the gateway waits in its place.
+    pub fn note_leaving(&mut self) {
+        self.is_abandoned = true;
     }
 
     /// Takes the head of the response.
@@ -92,7 +107,15 @@ impl Reading {
 
     /// Takes what has come of waiting for the next part of the body.
     pub fn follow<Error>(&mut self, part: &Poll<Option<Result<Bytes, Error>>>) {
-        self.waits_since = part.is_pending().then(|| self.waits_since.unwrap_or_else(Instant::now));
+        if part.is_pending() {
+            self.waits_since.get_or_insert_with(Instant::now);
+        } else if let Some((since, left)) = self.waits_since.take().zip(self.body_may_take) {
+            self.body_may_take = left.checked_sub(since.elapsed());
+            if self.body_may_take.is_none() {
+                self.count(ReadOutcome::Unanswered);
+            }
+        }
+
         match part {
             Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
             Poll::Ready(None) if self.awaits_json => self.outcome = Some(ReadOutcome::Failed),
@@ -111,6 +134,16 @@ impl Reading {
             |beginning: &str| beginning.bytes().zip(&data[start..]).all(|(expected, byte)| expected == *byte);
         if !["[", "{", "null"].into_iter().any(begins_with) {
             self.outcome = Some(ReadOutcome::Failed);
+        }
+    }
+
+    fn count(&self, outcome: ReadOutcome) {
+        // What one caller brings about by itself counts as one order, whichever lists it wants.
+        let order = if matches!(outcome, ReadOutcome::Abandoned { .. }) { self.caller } else { self.order };
+        let mut tally = locked(&self.tally);
+        if tally.reads.len() < MOST_KEPT {
+            let began = clock::now().saturating_sub(self.began.elapsed());
+            tally.reads.push(ReadAttempt { kind: self.kind, order, began, outcome });
         }
     }
 }
@@ -138,21 +171,15 @@ fn account(body: &[u8]) -> Option<String> {
 
 impl Drop for Reading {
     fn drop(&mut self) {
-        let outcome = match self.waits_since {
-            Some(since) => (since.elapsed() >= self.patience).then_some(ReadOutcome::Unanswered),
-            None => self.outcome,
+        let outcome = match (self.waits_since, self.outcome) {
+            _ if self.body_may_take.is_none() => return,
+            (Some(since), _) if since.elapsed() >= self.patience => ReadOutcome::Unanswered,
+            (Some(_), _) if self.began.elapsed() >= GIVEN_UP_AFTER => ReadOutcome::Abandoned { was_served: false },
+            (Some(_), _) | (None, None) => return,
+            (None, Some(ReadOutcome::Served)) if self.is_abandoned => ReadOutcome::Abandoned { was_served: true },
+            (None, Some(outcome)) => outcome,
         };
-
-        let mut tally = locked(&self.tally);
-        if tally.reads.len() < MOST_KEPT {
-            let began = clock::now().saturating_sub(self.began.elapsed());
-            tally.reads.extend(outcome.map(|outcome| ReadAttempt {
-                kind: self.kind,
-                order: self.order,
-                began,
-                outcome,
-            }));
-        }
+        self.count(outcome);
     }
 }
 
@@ -208,6 +235,49 @@ mod tests {
             (Step::Load(Read::Departures), ReadOutcome::ServedLate),
         ];
         assert_eq!(locked(&tally).read_outcomes(), expected);
+    }
+
+    /// Returns a read of these seats that has begun so many seconds ago.
+    fn waiting_for(seats: u8, seconds: u64, tally: &Arc<Mutex<Tally>>) -> Reading {
+        let call = format!("/api/integrated/vehicles/{seats}/seats");
+        let mut reading = Reading::begin(&get("/", &[]), &call, b"", VISITOR.address, tally, ANSWERS_WITHIN).unwrap();
+        reading.began -= Duration::from_secs(seconds);
+        reading.waits_since = Some(reading.began);
+        reading
+    }
+
+    /// Regression test: bookings were said to work while a load balancer gave up on all seats after 3 s.
+    #[test]
+    fn reads_that_one_client_waits_for_and_leaves_are_one_abandoned_order_even_if_the_node_serves_them() {
+        let tally = Arc::default();
+        drop(waiting_for(1, 3, &tally));
+        let mut followed = waiting_for(2, 3, &tally);
+        followed.note_leaving();
+        followed.hear(StatusCode::OK, &HeaderMap::new());
+        drop(followed);
+
+        let reads = &locked(&tally).reads;
+        let expected = [false, true].map(|was_served| ReadOutcome::Abandoned { was_served });
+        assert_eq!(Vec::from_iter(reads.iter().map(|read| read.outcome)), expected);
+        assert_eq!(reads[0].order, reads[1].order);
+    }
+
+    /// Regression test: bookings were said to work while the departures arrived at 60 bytes a second.
+    #[test]
+    fn a_body_that_keeps_the_gateway_waiting_for_ten_seconds_in_all_is_unanswered_once_and_at_that_time() {
+        let tally = Arc::default();
+        let mut reading = waiting_for(1, 0, &tally);
+        reading.hear(StatusCode::OK, &HeaderMap::new());
+        let counted = [3, 3, 3, 3, 3].map(|seconds| {
+            reading.waits_since = Instant::now().checked_sub(Duration::from_secs(seconds));
+            reading.follow::<()>(&Poll::Ready(Some(Ok("[".into()))));
+            locked(&tally).reads.len()
+        });
+        assert_eq!(counted, [0, 0, 0, 1, 1]);
+
+        reading.follow::<()>(&Poll::Ready(None));
+        drop(reading);
+        assert_eq!(locked(&tally).read_outcomes(), [(Step::Load(Read::Seats), ReadOutcome::Unanswered)]);
     }
 
     /// Regression test: everything was said to work while nobody could sign in.

@@ -73,7 +73,10 @@ impl Drop for Waiting<'_> {
             return;
         }
 
-        let watch = std::mem::take(self.watch);
+        let mut watch = std::mem::take(self.watch);
+        if let Some(reading) = &mut watch.reading {
+            reading.note_leaving();
+        }
         runtime.spawn(async move {
             match timeout_at(due, answer).await {
                 Ok(Ok(response)) => watch.end(&response, &[]),
@@ -122,7 +125,9 @@ mod tests {
     /// Regression test: nodes at which the seats hung stayed healthy, because pages left them so soon.
     #[tokio::test]
     async fn a_read_that_its_client_leaves_counts_as_what_the_node_makes_of_it() {
-        for (answers, outcome) in [(true, ReadOutcome::Served), (false, ReadOutcome::Unanswered)] {
+        for (answers, outcome) in
+            [(true, ReadOutcome::Abandoned { was_served: true }), (false, ReadOutcome::Unanswered)]
+        {
             let (has_arrived, may_answer) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
             let signals = (has_arrived.clone(), may_answer.clone());
             let node = Router::new().fallback(async move || {

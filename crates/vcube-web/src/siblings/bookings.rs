@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, ByRead, ReadAccount, Standing, Verdict};
+use monitor::{Account, ByRead, Errand, ReadAccount, Service, Standing, Verdict};
 use serde::{Deserialize, Serialize};
 
 /// Each booking that another gateway names is searched for at every review, so no more than this many are taken.
@@ -32,6 +32,17 @@ pub struct Latest {
     verdicts: BTreeMap<String, AgedVerdict>,
     #[serde(default)]
     reads: ByRead<AgedReads>,
+    /// By the name of each errand.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    services: BTreeMap<String, AgedService>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct AgedService {
+    served_ms_ago: Option<(String, u64)>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    failed_ms_ago: BTreeMap<String, u64>,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -63,6 +74,10 @@ impl Latest {
     pub fn of(account: Account, key: impl Fn(usize) -> String, now: Timestamp) -> Self {
         let ms_ago = |at| now.since(at).as_millis() as u64;
         let aged = |verdict: Verdict| AgedVerdict { standing: verdict.standing, ms_ago: ms_ago(verdict.at) };
+        let aged_service = |service: &Service| AgedService {
+            served_ms_ago: service.served.map(|(node, at)| (key(node), ms_ago(at))),
+            failed_ms_ago: service.failed_at.iter().map(|(node, at)| (key(*node), ms_ago(*at))).collect(),
+        };
         Self {
             is_outdated: false,
             misses_gateway: account.misses_gateway,
@@ -77,6 +92,11 @@ impl Latest {
                 served_ms_ago: account.reads[read].served_at.map(ms_ago),
                 failing: account.reads[read].failing.iter().map(|node| key(*node)).collect(),
             }),
+            services: account
+                .services
+                .iter()
+                .map(|(errand, one)| (errand.as_str().into(), aged_service(one)))
+                .collect(),
         }
     }
 
@@ -84,6 +104,13 @@ impl Latest {
     pub fn account(&self, position: impl Fn(&str) -> Option<usize>, asked: Timestamp) -> Account {
         let ago = |ms| asked.saturating_sub(Duration::from_millis(ms));
         let dated = |verdict: &AgedVerdict| Verdict { standing: verdict.standing, at: ago(verdict.ms_ago) };
+        let dated_node = |key: &str, ms: u64| Some((position(key)?, ago(ms)));
+        let service = |errand: Errand| {
+            let aged = self.services.get(errand.as_str())?;
+            let served = aged.served_ms_ago.as_ref().and_then(|(key, ms)| dated_node(key, *ms));
+            let failed_at = aged.failed_ms_ago.iter().filter_map(|(key, ms)| dated_node(key, *ms)).collect();
+            Some((errand, Service { served, failed_at }))
+        };
         let served = self.served.iter().take(MOST_COMPARED);
         Account {
             is_outdated: self.is_outdated,
@@ -107,6 +134,7 @@ impl Latest {
                 served_at: self.reads[read].served_ms_ago.map(ago),
                 failing: self.reads[read].failing.iter().filter_map(|key| position(key)).collect(),
             }),
+            services: Errand::ALL.into_iter().filter_map(service).collect(),
         }
     }
 
@@ -136,6 +164,7 @@ mod tests {
 
     /// Returns an account whose times begin at this second, and which is about this node.
     fn account(from: u64, node: usize) -> Account {
+        let service = Service { served: Some((node, second(from))), failed_at: [(node, second(from + 3))].into() };
         Account {
             is_outdated: false,
             misses_gateway: true,
@@ -150,6 +179,7 @@ mod tests {
                 served_at: Some(second(from + read as u64)),
                 failing: [node].into(),
             }),
+            services: Errand::ALL.map(|errand| (errand, service.clone())).into(),
         }
     }
 
