@@ -2,7 +2,6 @@
 //! speed, in test intervals, with the figures published for VCube. The same scenario with up to sixteen nodes is
 //! simulated in `src/diagnosis/machine.rs`.
 
-use std::os::unix::fs::PermissionsExt as _;
 use std::time::{Duration, Instant};
 
 use crate::support::cluster_with;
@@ -133,14 +132,9 @@ async fn three_nodes_keep_to_the_figures() {
 /// Regression test: a sound cluster said that it had no quorum between its heartbeats, and that its slow links were cut.
 #[tokio::test(flavor = "multi_thread")]
 async fn with_a_long_heartbeat_slow_links_pass_their_tests_and_the_quorum_holds_in_between() {
-    let folder = tempfile::tempdir().unwrap();
-    let binary = folder.path().join("node");
-    let script = format!("#!/bin/sh\nexec '{}' \"$@\" --heartbeat-ms 2000\n", env!("CARGO_BIN_EXE_vcube-node"));
-    std::fs::write(&binary, script).unwrap();
-    std::fs::set_permissions(&binary, std::fs::Permissions::from_mode(0o755)).unwrap();
-
-    let options = ClusterOptions { with_links: true, election_ms: Some((4_000, 5_000)), ..ClusterOptions::default() };
-    let cube = Nodes::with(ClusterOptions { binary: Some(binary), ..options }).await;
+    // The heartbeat is a third of the shortest election timeout.
+    let options = ClusterOptions { with_links: true, election_ms: Some((6_000, 7_000)), ..ClusterOptions::default() };
+    let cube = Nodes::with(options).await;
     cube.until("all nodes have a quorum", &[0, 1, 2], |_, view| view.quorum).await;
     cube.cluster.delay_links(Duration::from_millis(300)).unwrap();
 
