@@ -189,8 +189,8 @@ texts! {
             "Sans lui, le quorum peut être perdu, ce qui arrête les réservations.",
             "Without it, the quorum may be lost, which stops bookings.";
         stop_leaves_unserved =
-            "Ne l’arrêtez pas\u{a0}: des voyageurs s’y rabattent, car les autres nœuds ne les servent pas.",
-            "Do not stop it: travellers fall back on it, because the other nodes do not serve them.";
+            "Ne l’arrêtez pas\u{a0}: des voyageurs peuvent en dépendre, car un autre nœud ne les a pas servis.",
+            "Do not stop it: travellers may depend on it, because another node has failed them.";
         stop_changes_nothing =
             "Il ne compte pas dans le quorum en ce moment\u{a0}: son arrêt ne change rien.",
             "It does not count towards the quorum right now: stopping it changes nothing.";

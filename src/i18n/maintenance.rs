@@ -37,8 +37,8 @@ texts! {
         cut_off = "coupé de la majorité", "cut off from the majority";
         why_needed = "sans lui, la majorité n’est pas assurée", "a majority is not certain without it";
         why_last_resort =
-            "des voyageurs s’y rabattent, car les autres nœuds ne les servent pas",
-            "travellers fall back on it, because the other nodes do not serve them";
+            "des voyageurs peuvent en dépendre\u{a0}; reconnectez-vous et réservez pour voir si un autre nœud les sert",
+            "travellers may depend on it; sign in anew and book to see whether another node serves them";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",

@@ -12,6 +12,10 @@ texts! {
         failing: Counted<1> =
             Counted { one: t("{0} échoue aux requêtes"), many: t("{0} échouent aux requêtes") },
             Counted { one: t("{0} fails requests"), many: t("{0} fail requests") };
+        /// Pages avoid such a node, so it may have recovered unseen.
+        failing_lately: Counted<1> =
+            Counted { one: t("{0} vient d’échouer à des requêtes"), many: t("{0} viennent d’échouer à des requêtes") },
+            Counted { one: t("{0} has failed requests in the last minute"), many: t("{0} have failed requests in the last minute") };
         failing_from_here: Counted<1> =
             Counted {
                 one: t("Depuis ce navigateur, les requêtes vers {0} échouent, mais une passerelle l’atteint"),
@@ -25,8 +29,8 @@ texts! {
             Counted { one: t("{0} échoue à des réservations"), many: t("{0} échouent à des réservations") },
             Counted { one: t("{0} fails bookings"), many: t("{0} fail bookings") };
         failing_sign_ins: Counted<1> =
-            Counted { one: t("{0} ne parvient pas à authentifier les utilisateurs"), many: t("{0} ne parviennent pas à authentifier les utilisateurs") },
-            Counted { one: t("{0} fails sign-ins"), many: t("{0} fail sign-ins") };
+            Counted { one: t("{0} vient d’échouer à des authentifications"), many: t("{0} viennent d’échouer à des authentifications") },
+            Counted { one: t("{0} has failed sign-ins in the last minute"), many: t("{0} have failed sign-ins in the last minute") };
         failing_checks: Counted<1> =
             Counted { one: t("{0} échoue aux contrôles de santé"), many: t("{0} échouent aux contrôles de santé") },
             Counted { one: t("{0} fails health checks"), many: t("{0} fail health checks") };
@@ -88,6 +92,9 @@ texts! {
 
         all_answer = "Tous les nœuds répondent", "All nodes answer";
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
+        unserved =
+            "Aucun nœud n’a servi les derniers voyageurs. Reconnectez-vous et réservez une place pour voir l’erreur.",
+            "No node has served the last travellers. Sign in anew and make a booking to see the error.";
         /// Values: how many nodes answer, and how many there are.
         answering: Counted<2> =
             Counted { one: t("Nœuds qui répondent\u{a0}: {0}/{1}."), many: t("Nœuds qui répondent\u{a0}: {0}/{1}.") },
@@ -125,7 +132,8 @@ texts! {
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_from_here = "requêtes en échec depuis ce navigateur", "requests from here fail";
         row_failing_bookings = "des réservations échouent", "fails bookings";
-        row_failing_sign_ins = "l’authentification échoue", "fails sign-ins";
+        row_failing_sign_ins = "a échoué à des authentifications", "has failed sign-ins";
+        row_failing_lately = "a échoué à des requêtes", "has failed requests";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
         row_from_here = "injoignable d’ici", "unreachable from here";
         row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";

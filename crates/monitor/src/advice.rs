@@ -155,11 +155,14 @@ impl Status {
         all
     }
 
-    /// Returns whether nobody can book, and the nodes may be the cause.
+    /// Returns whether travellers get nowhere, and the nodes may be the cause.
     fn may_lack_nodes(&self) -> bool {
         let fault = self.problem(Key::FailingBookings).map(|problem| problem.fault);
         let is_at_gateway = matches!(fault, Some(Fault::FailingBookings { at: FailsAt::Gateway, .. }));
-        self.is_stopped() || (self.bookings == Bookings::No && !is_at_gateway)
+        let fails_requests = |node: &usize| self.problem(Key::FailingCalls(*node)).is_some();
+        let in_service = self.nodes_where(|node| node.answers() && !node.is_out_of_service());
+        let do_all_fail = !in_service.is_empty() && in_service.iter().all(fails_requests);
+        self.is_stopped() || ((self.bookings == Bookings::No || self.has_unserved || do_all_fail) && !is_at_gateway)
     }
 
     fn can_elect(&self) -> bool {

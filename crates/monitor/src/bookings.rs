@@ -7,6 +7,7 @@ mod account;
 mod attempt;
 mod excuses;
 mod outage;
+mod outcomes;
 mod reliance;
 mod repetitions;
 mod shutout;
@@ -16,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_WITHIN};
+use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, LOSS_SHOWS_WITHIN, STABLE_AFTER};
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
@@ -28,15 +29,14 @@ use excuses::{
     Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_stop, nodes_to_try, reports_quorum,
 };
 use outage::Outage;
+use outcomes::Outcomes;
+pub use outcomes::{Errand, Service};
 use reliance::Reliance;
 pub use reliance::ReliedOn;
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
-pub use shutout::ReadAccount;
 use shutout::Shutout;
-use stand_ins::StandIns;
-pub use stand_ins::{Errand, Service};
 
 /// What a record takes of the attempts to book, or to read.
 #[derive(Clone, Copy, Debug, Default)]
@@ -63,6 +63,8 @@ pub struct Experience {
     pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
+    /// No node has served the last travellers. That need not be enough for `failures`.
+    pub has_unserved: bool,
     /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,
@@ -105,11 +107,13 @@ pub struct Ledger {
     misses_gateway: bool,
     /// Some gateway does not hear another, so not every failed booking is compared with those that were served.
     are_gateways_parted: bool,
+    /// The nodes that travellers depend on, if their errors cannot merely say that they lack a route.
+    telling: BTreeSet<usize>,
     reads: FailedReads,
     shutout: Shutout,
     outage: Outage,
     reliance: Reliance,
-    stand_ins: StandIns,
+    outcomes: Outcomes,
     succeeded_at: Option<Timestamp>,
     succeeded_here_at: Option<Timestamp>,
     /// When the latest booking was sent that has succeeded: through any gateway, and through this one.
@@ -150,7 +154,7 @@ impl Ledger {
         self.reads.resume(node, Step::SignIn, at);
     }
 
-    /// Continues what travellers needed then, until another node takes a booking.
+    /// Continues what travellers needed then, until the other nodes are seen to serve them.
     pub fn resume_reliance(&mut self, groups: ReliedOn, at: Timestamp) {
         self.reliance.resume(groups, at);
     }
@@ -168,13 +172,12 @@ impl Ledger {
             if let Some(suspect) = self.suspects.get_mut(node) {
                 suspect.find_taken(now);
             }
-            self.stand_ins.note_answer(Errand::Booking, *node, now);
+            self.reliance.note_taken_seat(*node, attempt.began);
             self.serve(*node, attempt.booking, now);
         }
         for (node, attempt) in with(Outcome::Succeeded) {
             self.note_sent_here(attempt.began);
-            self.reliance.note_booking(*node, now);
-            self.stand_ins.note_success(Errand::Booking, *node, now);
+            self.note_served(Errand::Booking, *node, attempt.began, now);
             self.succeed(*node, attempt.booking, now);
         }
     }
@@ -186,25 +189,26 @@ impl Ledger {
         match read.outcome {
             ReadOutcome::Served | ReadOutcome::Abandoned { was_served: true } => self.reads.serve(node, read.kind),
             ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
-            ReadOutcome::Failed | ReadOutcome::Unanswered => {
-                self.stand_ins.note_failure(Errand::Before(read.kind), node, now);
-                if is_telling {
-                    self.reads.fail(node, read, now);
-                }
-            }
-            ReadOutcome::Abandoned { was_served: false } => {}
+            ReadOutcome::Failed | ReadOutcome::Unanswered if is_telling => self.reads.fail(node, read, now),
+            _ => {}
         }
-        if !read.outcome.is_failure() {
-            self.reliance.note_served(node, now);
-            self.stand_ins.note_success(Errand::Before(read.kind), node, now);
+        if read.outcome.is_failure() {
+            self.outcomes.note_failure(Errand::Before(read.kind), node, read.began);
+        } else {
+            self.note_served(Errand::Before(read.kind), node, read.began, now);
         }
 
         let Step::Load(kind) = read.kind else { return };
-        if read.outcome.is_failure() {
-            self.shutout.fail(node, kind, read, is_telling, now);
-        } else {
-            self.shutout.serve(kind, now);
+        match read.outcome {
+            ReadOutcome::Served | ReadOutcome::ServedLate => self.shutout.serve(kind, now),
+            ReadOutcome::Refused => {}
+            _ => self.shutout.fail(node, kind, read, is_telling, now),
         }
+    }
+
+    fn note_served(&mut self, errand: Errand, node: usize, began: Timestamp, now: Timestamp) {
+        self.outcomes.note_success(errand, node, began);
+        self.reliance.note_served(errand, node, began, now);
     }
 
     /// Records that a booking has succeeded through this gateway, which is not among the attempts that are [counted](Self::count).
@@ -345,12 +349,24 @@ impl Ledger {
             succeeded_here_at,
             is_success_outdated,
             lost_at,
+            has_unserved: self.has_unserved(now),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            relied_on: self.reliance.review(&mut self.stand_ins, now),
+            relied_on: self.reliance.review(&self.outcomes, now),
         }
+    }
+
+    /// Returns whether the last that is known of travellers is that no node has served them.
+    fn has_unserved(&self, now: Timestamp) -> bool {
+        // Those who have signed in and loaded their seats before may still book.
+        let counts = |at: Timestamp| {
+            now.since(at) < STABLE_AFTER && self.succeeded_at.is_none_or(|booked| at.since(booked) > FAILING_FOR)
+        };
+        let is_turned_away =
+            |step| !self.telling.is_empty() && self.outcomes.turned_away_at(step, &self.telling).is_some_and(counts);
+        self.streak.is_inconclusive() || Step::ALL.into_iter().any(is_turned_away)
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {
@@ -391,18 +407,21 @@ impl Ledger {
         // The gateway's own calls show sooner than travellers do that a node has recovered.
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
-        self.stand_ins.forget(|node| status.is_stopped() || is_gone(node, status), now);
+        self.outcomes.forget(|node| status.is_stopped() || is_gone(node, status), now);
 
-        self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
+        let to_try = (!is_stop(status)).then(|| nodes_to_try(status));
+        self.telling =
+            to_try.clone().filter(|all| all.iter().all(|node| reports_quorum(*node, status))).unwrap_or_default();
+        self.shutout.follow(to_try, now);
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
         if status.bookings == Bookings::No {
             self.lost_at = Some(now);
         }
-        // One that was merely sent on to the leader has not failed.
-        if matches!(attempt.outcome, Outcome::Failed | Outcome::Unanswered) {
-            self.stand_ins.note_failure(Errand::Booking, node, now);
+        // One that a follower has merely sent on to the leader has not failed.
+        if attempt.outcome != Outcome::Unavailable || status.leading() == Some(node) {
+            self.outcomes.note_failure(Errand::Booking, node, attempt.began);
         }
 
         let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
@@ -414,9 +433,6 @@ impl Ledger {
         };
         // An attempt that hangs ends long after its booking may have succeeded at another node.
         let row = row.filter(|_| self.succeeded_at <= Some(attempt.began));
-        let is_overtaken = attempt.booking.is_some_and(|one| self.repetitions.is_overtaken(one, self.succeeded_at));
-        let is_own_trouble = is_overtaken && self.repetitions.fails_alone(attempt.booking, self.succeeded_at);
-        let row = row.filter(|row| matches!(row, Row::Explained) || !is_own_trouble);
         if let Some(row) = row {
             self.streak_of(row).fail(attempt, now);
         }
@@ -429,11 +445,11 @@ impl Ledger {
             self.suspects.entry(node).or_default().fail(attempt, self.are_gateways_parted, now);
         }
 
-        let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node || is_overtaken) else {
+        let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else {
             return;
         };
         let follows = self.repetitions.last_answer_until(attempt.began);
-        let failed = Unserved { booking, node, attempt, follows, at: now, row, is_fault_of_node, is_overtaken };
+        let failed = Unserved { booking, node, attempt, follows, at: now, row, is_fault_of_node };
         self.repetitions.note_failure(failed);
         // It may also end after the one that has taken its place.
         if let Some(other) = self.repetitions.served_by(booking) {

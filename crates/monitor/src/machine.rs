@@ -261,6 +261,7 @@ impl Monitor {
             stops_recur: self.tracks.stops_recur(),
             was_last_stop_at_gateway: self.tracks.by_gateways.as_ref().is_some_and(|all| all.was_last_stop_at_gateway),
             awaits_booking: self.awaits_booking(),
+            has_unserved: self.tracks.experience.has_unserved,
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
             is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
@@ -294,7 +295,7 @@ impl Monitor {
         if obstacle.is_some() && self.lookout.sight == Sight::Clear {
             return Bookings::No;
         }
-        if self.awaits_booking() {
+        if self.awaits_booking() || self.tracks.experience.has_unserved {
             return Bookings::Unknown;
         }
 

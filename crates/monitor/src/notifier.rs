@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::{Duration, Timestamp};
 
 use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, RECONNECTS_WITHIN, STABLE_AFTER};
-use crate::{Bookings, Fault, Key, Problem, Status};
+use crate::{Bookings, Contact, Fault, Key, Problem, Status};
 
 /// The content of one notification.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,6 +32,8 @@ struct Known {
     /// A problem that comes and goes keeps its first beginning.
     first_seen: Timestamp,
     last_seen: Timestamp,
+    /// When a node of it last did not answer. That time does not show that the problem is over.
+    hidden_at: Timestamp,
     waited_before: Duration,
     /// It was there from the start, so an earlier page is taken to have told it.
     is_assumed_told: bool,
@@ -97,7 +99,11 @@ impl Notifier {
         }
 
         self.known.retain(|key, known| {
-            let may_return = now.since(known.last_seen) < all_clear_after(&known.problem);
+            if key.nodes().iter().any(|node| status.nodes.get(*node).is_some_and(|node| node.contact == Contact::Lost))
+            {
+                known.hidden_at = now;
+            }
+            let may_return = now.since(known.last_seen.max(known.hidden_at)) < all_clear_after(&known.problem);
             let was_told = !known.told_as.is_empty();
             if may_return || may_last(*key, status) || (was_told && is_quiet) {
                 return true;
@@ -142,6 +148,7 @@ impl Notifier {
             problem: *problem,
             first_seen: problem.since,
             last_seen: now,
+            hidden_at: Timestamp::ZERO,
             is_assumed_told: is_told,
             was_way_at_fault: false,
             waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
@@ -213,7 +220,7 @@ fn have_bookings_resumed(status: &Status) -> bool {
         Bookings::Yes => true,
         Bookings::No => false,
         // Without reports, a majority that answers may be all the evidence that there will be.
-        Bookings::Unknown => !status.reports_quorum && status.short_of_majority() == 0,
+        Bookings::Unknown => !status.are_bookings_in_doubt() && status.short_of_majority() == 0,
     };
     are_possible && !status.awaits_booking && !status.stops_recur
 }

@@ -35,6 +35,10 @@ pub enum Step {
     Load(Read),
 }
 
+impl Step {
+    pub const ALL: [Self; 3] = [Self::SignIn, Self::Load(Read::Departures), Self::Load(Read::Seats)];
+}
+
 /// A value for each kind of [`Read`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ByRead<T> {
@@ -75,6 +79,8 @@ pub enum ReadOutcome {
     ServedLate,
     Failed,
     Unanswered,
+    /// It was turned away, as by a limiter or with 503. One client can bring that about, so it is held against no node.
+    Refused,
     /// Its client has left before its time was up, as a load balancer with a short timeout does, or a page that another node has
     /// served. That is held against no node, but its traveller has nothing of it, even if it `was_served` afterwards.
     Abandoned {

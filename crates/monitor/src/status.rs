@@ -168,6 +168,8 @@ pub struct Status {
     pub(crate) was_last_stop_at_gateway: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
+    /// See [`crate::Experience::has_unserved`].
+    pub has_unserved: bool,
     /// A booking has succeeded since the observer last was blind.
     pub(crate) has_booked: bool,
     /// One has succeeded since bookings last began to fail.
@@ -282,9 +284,9 @@ impl Status {
         self.bookings == Bookings::No && self.problem(Key::Stopped).is_some()
     }
 
-    /// Returns whether bookings cannot be confirmed although the nodes report their majority.
+    /// Returns whether bookings cannot be confirmed although the nodes report their majority, or because travellers go unserved.
     pub fn are_bookings_in_doubt(&self) -> bool {
-        self.bookings == Bookings::Unknown && self.reports_quorum
+        self.bookings == Bookings::Unknown && (self.reports_quorum || self.has_unserved)
     }
 
     /// Returns whether every node has been checked.

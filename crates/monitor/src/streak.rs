@@ -39,6 +39,8 @@ pub struct Streak {
     weight: u32,
     by_order: BTreeMap<u64, u32>,
     unanswered: u32,
+    /// Who has made them, as long as that is one and the same.
+    sole_caller: Option<u64>,
     /// When the first of them was sent, and when the first and the last have ended.
     sent: Timestamp,
     first: Timestamp,
@@ -89,11 +91,19 @@ impl Streak {
         self.is_long
     }
 
+    /// Returns whether they have timed out again and again, but for one traveller alone. A seat that is locked looks the same as an outage.
+    pub fn is_inconclusive(&self) -> bool {
+        !self.is_long && self.sole_caller.is_some() && self.unanswered >= TELLING_ATTEMPTS
+    }
+
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
         if self.attempts == 0 && !self.is_long {
             self.sent = attempt.began;
             self.first = now;
+            self.sole_caller = attempt.caller;
         }
+        self.sole_caller.take_if(|caller| Some(*caller) != attempt.caller);
+
         let unanswered = u32::from(attempt.outcome == Outcome::Unanswered);
         if !self.is_long {
             let moment = self.moments.entry(now).or_insert(Moment { attempts: 0, unanswered: 0, sent: attempt.began });
@@ -187,7 +197,7 @@ impl Streak {
         }
 
         let are_many = self.attempts > 0 && weight >= FAILING_ATTEMPTS;
-        let are_telling = unanswered >= TELLING_ATTEMPTS;
+        let are_telling = unanswered >= TELLING_ATTEMPTS && self.sole_caller.is_none();
         self.is_long |= (are_many || are_telling) && self.lasted() >= FAILING_FOR;
     }
 }

@@ -43,6 +43,9 @@ pub struct Page {
     /// It keeps refusing pages because of their origin, and nobody books through it. Earlier versions do not say.
     #[serde(default)]
     pub refuses_pages: bool,
+    /// No node has served the last travellers. Earlier versions do not say.
+    #[serde(default)]
+    pub has_unserved: bool,
     /// What travellers need. Earlier versions do not say.
     #[serde(default)]
     pub relied_on: monitor::ReliedOn,

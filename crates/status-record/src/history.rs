@@ -24,6 +24,8 @@ pub struct History {
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
     pub relied_on: Vec<Reliance>,
+    /// A gateway that answers says that no node has served the last travellers.
+    pub has_unserved: bool,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -99,6 +101,7 @@ impl History {
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             relied_on,
+            has_unserved: replicas.iter().any(|replica| replica.has_unserved()),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),

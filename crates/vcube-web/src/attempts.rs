@@ -116,11 +116,7 @@ impl Attempt {
 impl Identity {
     fn of(head: &Parts, call: &str, body: &[u8], client: IpAddr) -> Self {
         let token = head.headers.get(AUTHORIZATION).map(HeaderValue::as_bytes);
-        let caller = match token {
-            Some(token) => HASHER.hash_one(token),
-            // A backend without tokens takes the user from this header.
-            None => HASHER.hash_one((client, head.headers.get("x-user-id"))),
-        };
+        let caller = caller(head, client);
         let order = HASHER.hash_one((caller, body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
         let booking = head
@@ -176,9 +172,14 @@ impl Drop for Attempt {
             // What one caller brings about by itself counts as one order, whichever seats it wants.
             let order = if matches!(outcome, Outcome::Blocked | Outcome::Abandoned) { caller } else { order };
             let booking = booking.filter(|_| outcome.is_failure() || waited < barely_in_time(self.page_timeout));
-            tally.attempts.push(monitor::Attempt { booking, order, began, outcome });
+            tally.attempts.push(monitor::Attempt { booking, caller: Some(caller), order, began, outcome });
         }
     }
+}
+
+/// Identifies a traveller. A backend without tokens takes the user from a header.
+fn caller(head: &Parts, client: IpAddr) -> u64 {
+    HASHER.hash_one((client, head.headers.get(AUTHORIZATION), head.headers.get("x-user-id")))
 }
 
 /// Returns a number that is the same at every gateway. It is published, and hides its parts as long as the token or the

@@ -5,6 +5,7 @@ pub mod identity;
 mod report;
 pub mod view;
 
+use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -12,7 +13,7 @@ use std::time::Duration;
 
 use axum::http::{HeaderMap, Response, StatusCode};
 use failover::{FailureReason, HealthReport, Timestamp};
-use monitor::{ANSWERS_WITHIN, Contact, NodeFacts};
+use monitor::{ANSWERS_WITHIN, Contact, Errand, NodeFacts};
 use serde_json::Value;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -37,8 +38,8 @@ pub struct Node {
     pub upstream: Arc<Upstream>,
     pub calls: Arc<Calls>,
     pub attempts: Arc<Mutex<Tally>>,
-    /// Locked while the gateway waits for a call whose client has left.
-    pub following: Arc<tokio::sync::Mutex<()>>,
+    /// Each is locked while the gateway waits for a call of that kind whose client has left.
+    pub following: BTreeMap<Errand, Arc<tokio::sync::Mutex<()>>>,
     /// The latest, unless the observer has taken it.
     pub view: Arc<Mutex<Option<View>>>,
     /// The connection of the checks, which no call uses.
@@ -101,7 +102,7 @@ impl Node {
                 probe,
                 calls: Arc::default(),
                 attempts: Arc::default(),
-                following: Arc::default(),
+                following: Errand::ALL.map(|errand| (errand, Arc::default())).into(),
                 view: Arc::default(),
                 asking: Arc::default(),
                 health: Arc::default(),

@@ -186,11 +186,7 @@ mod tests {
             shared.responder().respond(&shared, VISITOR.address, None, get("/gateways.json", &[]), Bytes::new()).await;
         let report: serde_json::Value = serde_json::from_str(&text_of(response).await).unwrap();
 
-        let reads = serde_json::json!({ "departures": { "servedMsAgo": null }, "seats": { "servedMsAgo": null } });
-        assert_eq!(
-            report["bookings"],
-            serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0, "reads": reads })
-        );
+        assert_eq!(report["bookings"], serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0 }));
         assert!(report["clocks"]["recordMs"].is_u64(), "{report}");
         assert_eq!(report["own"]["keys"][0], "Paris");
     }

@@ -11,6 +11,9 @@ pub fn margin(status: &Status) -> Option<String> {
     let text = texts();
     match status.bookings {
         Bookings::No => return None,
+        Bookings::Unknown if status.has_unserved => {
+            return Some(with_needed(&format!("{} {}", problems().unconfirmed, problems().unserved), status));
+        }
         Bookings::Unknown if status.reports_quorum || status.is_intercepted => {
             return Some(with_needed(problems().unconfirmed, status));
         }

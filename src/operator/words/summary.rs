@@ -203,7 +203,8 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
 /// Returns the sentence about nodes that fail these requests.
 pub fn what_fails(failing: Failing) -> Counted<1> {
     match failing {
-        Failing::Calls | Failing::CallsOfGateway => problems().failing,
+        Failing::Calls => problems().failing,
+        Failing::CallsOfGateway => problems().failing_lately,
         Failing::CallsFromHere => problems().failing_from_here,
         Failing::Bookings => problems().failing_bookings,
         Failing::SignIns => problems().failing_sign_ins,

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use failover::Timestamp;
 
-use super::stand_ins::Services;
+use super::outcomes::Services;
 use super::{Ledger, is_gone};
+use crate::Status;
 use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
-use crate::{ByRead, ReadAccount, Status};
 
 /// What one gateway has seen lately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,7 +31,6 @@ pub struct Account {
     /// Those that have failed at another gateway and were served there, each with its node.
     pub served: Vec<(u64, usize)>,
     pub verdicts: BTreeMap<usize, Verdict>,
-    pub reads: ByRead<ReadAccount>,
     /// Earlier versions do not say.
     pub services: Services,
 }
@@ -75,8 +74,7 @@ impl Ledger {
             unserved: self.repetitions.in_question(),
             served: self.answers.clone(),
             verdicts: self.verdicts.clone(),
-            reads: self.shutout.account(),
-            services: self.stand_ins.account(),
+            services: self.outcomes.account(),
         }
     }
 
@@ -91,8 +89,8 @@ impl Ledger {
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
         self.misses_gateway = accounts.iter().any(|account| account.is_outdated);
         self.are_gateways_parted = self.misses_gateway || accounts.iter().any(|account| account.misses_gateway);
-        self.shutout.hear(accounts.iter().map(|account| &account.reads));
-        self.stand_ins.hear(accounts.iter().map(|account| account.services.clone()));
+        self.outcomes.hear(accounts.iter().map(|account| account.services.clone()));
+        self.shutout.hear(&self.outcomes);
 
         for account in accounts {
             for (booking, node) in &account.served {

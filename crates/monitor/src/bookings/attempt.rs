@@ -7,6 +7,8 @@ use failover::Timestamp;
 pub struct Attempt {
     /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
     pub booking: Option<u64>,
+    /// Identifies who asks; `None` if travellers cannot be told apart.
+    pub caller: Option<u64>,
     /// Identifies who wants which seat, or only who if it was blocked or impatient. It stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,

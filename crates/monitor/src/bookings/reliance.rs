@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use super::StandIns;
+use super::outcomes::{Errand, Outcomes};
+use super::stand_ins::{Need, StandIns};
 use crate::policy::FAILING_IS_FORGOTTEN_AFTER;
 use crate::status::majority;
 use crate::{Contact, Key, NodeStatus, Status};
@@ -21,10 +22,11 @@ pub struct Reliance {
     used_at: Option<Timestamp>,
     /// While no node is fit: the last few that were, and those that have served since. Each has the time of its last use.
     remaining: BTreeMap<usize, Timestamp>,
+    stand_ins: StandIns,
     inherited: Inherited,
 }
 
-/// What travellers needed when an earlier run ended. The record does not say why.
+/// What travellers needed when an earlier run ended. The record does not say for which errand.
 #[derive(Debug, Default)]
 struct Inherited {
     groups: ReliedOn,
@@ -42,6 +44,8 @@ struct Choice {
     is_narrow: bool,
     /// Pages ask these last.
     out_of_service: BTreeSet<usize>,
+    /// The others that run, whatever their problems.
+    in_service: BTreeSet<usize>,
 }
 
 impl Reliance {
@@ -70,32 +74,36 @@ impl Reliance {
         self.used_at = self.used_at.max(Some(at));
     }
 
-    /// Takes a booking that any node has taken.
-    pub fn note_booking(&mut self, node: usize, now: Timestamp) {
-        self.inherited.groups.retain(|group| group.contains(&node));
-        self.note_served(node, now);
-    }
-
     /// Takes a request of a traveller that any node has served.
-    pub fn note_served(&mut self, node: usize, now: Timestamp) {
+    pub fn note_served(&mut self, errand: Errand, node: usize, began: Timestamp, now: Timestamp) {
+        self.stand_ins.note_answer(errand, node, began);
         self.note_use(now);
         if self.choice.is_exhausted() {
             self.remaining.insert(node, now);
         }
     }
 
+    /// Takes a booking whose seat a node has found taken.
+    pub fn note_taken_seat(&mut self, node: usize, began: Timestamp) {
+        self.stand_ins.note_answer(Errand::Booking, node, began);
+    }
+
     /// Returns what travellers need. A pause in their requests does not show that they have ceased to.
-    pub fn review(&mut self, stand_ins: &mut StandIns, now: Timestamp) -> ReliedOn {
+    pub fn review(&mut self, outcomes: &Outcomes, now: Timestamp) -> ReliedOn {
         let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
         self.remaining.retain(|_, at| is_recent(*at));
 
-        let Choice { is_known, fit, is_narrow, out_of_service } = &self.choice;
+        let Choice { is_known, fit, is_narrow, out_of_service, in_service } = &self.choice;
         let Inherited { groups: inherited, ended } = &mut self.inherited;
-        inherited.retain(|group| is_recent(*ended) && (!is_known || fit.is_empty() || group.is_subset(out_of_service)));
+        let is_met = |errand| Need { errand, failed_at: *ended, answered_at: *ended }.is_met(in_service, outcomes, now);
+        inherited.retain(|group| {
+            let stands_in = group.is_subset(out_of_service) && !Errand::ALL.into_iter().all(is_met);
+            is_recent(*ended) && (!is_known || fit.is_empty() || stands_in)
+        });
         let mut groups = inherited.clone();
 
         // One that is not fit cannot take the place of another.
-        let stand_ins = stand_ins.review(out_of_service, now).into_iter();
+        let stand_ins = self.stand_ins.review(outcomes, out_of_service, in_service, now).into_iter();
         groups.extend(stand_ins.chain(self.remaining.keys().copied()).map(|node| BTreeSet::from([node])));
         if *is_narrow && !fit.is_empty() && self.used_at.is_some_and(is_recent) {
             groups.insert(fit.clone());
@@ -113,6 +121,7 @@ impl Choice {
             is_narrow: are_few && !(status.is_stopped() && status.reports_quorum),
             fit,
             out_of_service: BTreeSet::from_iter(status.nodes_where(NodeStatus::is_out_of_service)),
+            in_service: BTreeSet::from_iter(status.nodes_where(|node| node.runs && !node.is_out_of_service())),
         }
     }
 

@@ -27,8 +27,6 @@ pub struct Unserved {
     pub row: Option<Row>,
     /// Nothing has excused it, so it is held against its node if another one serves it.
     pub is_fault_of_node: bool,
-    /// See [`Repetitions::is_overtaken`].
-    pub is_overtaken: bool,
 }
 
 /// Whether a known problem accounts for the attempts that fail in a row.
@@ -70,18 +68,6 @@ impl Repetitions {
     /// Returns the node that has served a recent booking here.
     pub fn served_by(&self, booking: u64) -> Option<usize> {
         self.served.iter().rfind(|(served, _)| *served == booking).map(|(_, node)| *node)
-    }
-
-    /// Returns whether a booking had already failed when another one `succeeded_at` this time. If it goes on failing alone, that is
-    /// its own trouble, such as a seat that is locked.
-    pub fn is_overtaken(&self, booking: u64, succeeded_at: Option<Timestamp>) -> bool {
-        let mut earlier = self.unserved.iter().filter(|failed| failed.booking == booking);
-        earlier.any(|failed| failed.is_overtaken || Some(failed.at) < succeeded_at)
-    }
-
-    /// Returns whether no other booking has failed lately, `since` this time.
-    pub fn fails_alone(&self, booking: Option<u64>, since: Option<Timestamp>) -> bool {
-        self.unserved.iter().all(|failed| Some(failed.booking) == booking || Some(failed.at) < since)
     }
 
     /// Removes the failed attempts of a booking, and returns them.

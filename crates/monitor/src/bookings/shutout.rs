@@ -4,18 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
+use super::outcomes::{Errand, Outcomes};
 use crate::policy::{READS_FAIL_FOR, STABLE_AFTER};
 use crate::streak::Streak;
 use crate::{Attempt, Attempts, ByRead, FailsAt, Failures, Outcome, Read, ReadAttempt, ReadOutcome};
-
-/// What one gateway tells the others about one kind of read. A page may ask each node through another gateway.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ReadAccount {
-    /// When one was last served through it.
-    pub served_at: Option<Timestamp>,
-    /// The nodes that have failed one there, since it last heard that one was served.
-    pub failing: BTreeSet<usize>,
-}
 
 #[derive(Debug, Default)]
 pub struct Shutout {
@@ -28,10 +20,10 @@ pub struct Shutout {
 struct OfKind {
     /// When one was last served, through any gateway.
     served_at: Option<Timestamp>,
-    served_here_at: Option<Timestamp>,
     /// Those to try that have failed one here since, each with the last time.
     failing: BTreeMap<usize, Timestamp>,
-    failing_elsewhere: BTreeSet<usize>,
+    /// Those that have failed one since at any gateway, which a page may use for only some of the nodes.
+    failing_anywhere: BTreeSet<usize>,
     /// Those that have failed since no node was left to try.
     streak: Streak,
     /// Those that have failed in a row during the present stop. Only the record needs them.
@@ -75,7 +67,7 @@ impl Shutout {
 
         kind.failed = kind.failed.saturating_add(1);
         let outcome = if read.outcome == ReadOutcome::Unanswered { Outcome::Unanswered } else { Outcome::Failed };
-        let attempt = Attempt { booking: None, order: read.order, began: read.began, outcome };
+        let attempt = Attempt { booking: None, caller: None, order: read.order, began: read.began, outcome };
         let Some(to_try) = &self.to_try else { return kind.in_stop.fail(attempt, now) };
 
         if to_try.contains(&node) {
@@ -86,12 +78,6 @@ impl Shutout {
         }
     }
 
-    /// Records that a read was served through this gateway.
-    pub fn serve(&mut self, read: Read, now: Timestamp) {
-        self.kinds[read].served_here_at = Some(now);
-        self.hear_of_served(read, now);
-    }
-
     /// Records that a booking has succeeded at this time.
     pub fn hear_of_success(&mut self, at: Timestamp) {
         for read in Read::ALL {
@@ -99,33 +85,30 @@ impl Shutout {
         }
     }
 
-    /// Takes the accounts of the gateways that can be heard.
-    pub fn hear<'a>(&mut self, accounts: impl Iterator<Item = &'a ByRead<ReadAccount>> + Clone) {
+    /// Takes what the gateways that can be heard have seen.
+    pub fn hear(&mut self, outcomes: &Outcomes) {
         for read in Read::ALL {
-            if let Some(at) = accounts.clone().filter_map(|account| account[read].served_at).max() {
-                self.hear_of_served(read, at);
+            if let Some(at) = outcomes.served_at(Errand::load(read)) {
+                self.serve(read, at);
             }
-            self.kinds[read].failing_elsewhere =
-                accounts.clone().flat_map(|account| &account[read].failing).copied().collect();
+        }
+
+        for read in Read::ALL {
+            let kind = &mut self.kinds[read];
+            let oldest = kind.failing.values().max().map(|at| at.saturating_sub(STABLE_AFTER)).max(kind.served_at);
+            let failures = outcomes.failures(Errand::load(read)).filter(|(_, all)| Some(*all.end()) > oldest);
+            kind.failing_anywhere = failures.map(|(node, _)| node).collect();
         }
     }
 
-    /// Whoever gets the seats needs no departures.
-    fn hear_of_served(&mut self, read: Read, at: Timestamp) {
+    /// Records that a read was served through any gateway. Whoever gets the seats needs no departures.
+    pub fn serve(&mut self, read: Read, at: Timestamp) {
         for passed in Read::ALL.into_iter().filter(|passed| *passed <= read) {
             let kind = &mut self.kinds[passed];
             kind.served_at = kind.served_at.max(Some(at));
             kind.failing.retain(|_, failed_at| *failed_at > at);
             kind.end_streaks(at);
         }
-    }
-
-    /// Returns what to tell the other gateways.
-    pub fn account(&self) -> ByRead<ReadAccount> {
-        ByRead::from_fn(|read| {
-            let kind = &self.kinds[read];
-            ReadAccount { served_at: kind.served_here_at, failing: kind.failing.keys().copied().collect() }
-        })
     }
 
     /// Returns what has become of the reads since the last call.
@@ -158,7 +141,7 @@ impl OfKind {
 
     /// Returns whether no node is left to try. Once that is a problem, a further node has to serve before it counts.
     fn turns_all_away(&self, to_try: Option<&BTreeSet<usize>>) -> bool {
-        let has_failed = |node| self.failing.contains_key(node) || self.failing_elsewhere.contains(node);
+        let has_failed = |node| self.failing.contains_key(node) || self.failing_anywhere.contains(node);
         !self.failing.is_empty() && (self.is_problem() || to_try.is_some_and(|to_try| to_try.iter().all(has_failed)))
     }
 

@@ -1,160 +1,90 @@
-//! Whether travellers fall back on a node that is out of service.
+//! Whether travellers depend on a node that is out of service.
 //!
-//! Pages ask such a node last, so it is needed if it serves what another has just failed. That shows at the first such request,
-//! whereas it takes several to blame a node. A page may ask each node through another gateway, so the gateways compare notes.
+//! "Safe to stop" is an all-clear, and so needs evidence. A node that has served in place of another is needed until one in service
+//! is seen to serve that errand. A pause in the requests shows nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
+use super::outcomes::{Errand, Outcomes};
 use crate::policy::{BOOKING_COUNTS_FOR, FAILING_IS_FORGOTTEN_AFTER};
-use crate::reads::{Read, Step};
 
-/// What a traveller needs a node for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Errand {
-    Before(Step),
-    Booking,
-}
-
-impl Errand {
-    pub const ALL: [Self; 4] = [
-        Self::Before(Step::SignIn),
-        Self::Before(Step::Load(Read::Departures)),
-        Self::Before(Step::Load(Read::Seats)),
-        Self::Booking,
-    ];
-
-    /// Returns the name by which gateways speak of it.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Before(Step::SignIn) => "sign-in",
-            Self::Before(Step::Load(read)) => read.as_str(),
-            Self::Booking => "booking",
-        }
-    }
-}
-
-/// How the nodes have lately done one errand at one gateway.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Service {
-    /// The node that has served last, and when.
-    pub served: Option<(usize, Timestamp)>,
-    /// When each node has last failed, unless it has served since.
-    pub failed_at: BTreeMap<usize, Timestamp>,
-}
-
-pub type Services = BTreeMap<Errand, Service>;
-
+/// The nodes that have lately answered an errand here. Any may be taken out of service next.
 #[derive(Debug, Default)]
-pub struct StandIns {
-    here: Services,
-    /// What each gateway has last said.
-    heard: Vec<Services>,
-    /// The nodes that have lately served an errand here. Any may be taken out of service next.
-    candidates: BTreeMap<(Errand, usize), Candidate>,
-}
+pub struct StandIns(BTreeMap<(Errand, usize), Candidate>);
 
 #[derive(Debug, Default)]
 struct Candidate {
-    served_at: Timestamp,
-    /// When it was last in service. Until then, pages may have asked it first.
-    in_service_at: Timestamp,
-    /// When it last served in place of another.
-    needed_at: Option<Timestamp>,
-    /// The other has failed through this gateway, whose way to it may be at fault. A success elsewhere then shows nothing.
-    was_needed_here: bool,
-    /// When another node last served.
-    relieved_at: Option<Timestamp>,
+    answered_at: Timestamp,
+    /// When another node has last failed before that. This is kept while it is out of service, because the gateway that has seen
+    /// the failure may be restarted.
+    preceding_failure: Option<Timestamp>,
+}
+
+/// A node has answered an errand after another one had failed it.
+#[derive(Clone, Copy)]
+pub struct Need {
+    pub errand: Errand,
+    pub failed_at: Timestamp,
+    pub answered_at: Timestamp,
 }
 
 impl StandIns {
-    pub fn note_failure(&mut self, errand: Errand, node: usize, now: Timestamp) {
-        self.here.entry(errand).or_default().failed_at.insert(node, now);
+    /// Takes an answer that is of use to a traveller, even if it only says that a seat is taken.
+    pub fn note_answer(&mut self, errand: Errand, node: usize, began: Timestamp) {
+        let candidate = self.0.entry((errand, node)).or_default();
+        candidate.answered_at = candidate.answered_at.max(began);
     }
 
-    pub fn note_success(&mut self, errand: Errand, node: usize, now: Timestamp) {
-        let service = self.here.entry(errand).or_default();
-        service.served = Some((node, now));
-        service.failed_at.remove(&node);
-        self.note_answer(errand, node, now);
-    }
+    /// Returns those of the nodes that are `out_of_service` for whose needs none of the `others` is seen to serve.
+    pub fn review(
+        &mut self,
+        outcomes: &Outcomes,
+        out_of_service: &BTreeSet<usize>,
+        others: &BTreeSet<usize>,
+        now: Timestamp,
+    ) -> BTreeSet<usize> {
+        self.0.retain(|_, candidate| now.since(candidate.answered_at) < FAILING_IS_FORGOTTEN_AFTER);
 
-    /// Takes an answer that is of use to a traveller. If it only says that a seat is taken, it relieves no other node.
-    pub fn note_answer(&mut self, errand: Errand, node: usize, now: Timestamp) {
-        let candidate = self.candidates.entry((errand, node)).or_default();
-        candidate.served_at = now;
-        // Pages cease to ask the nodes that have failed them, so the need goes on without further failures.
-        if candidate.awaits_relief() {
-            candidate.needed_at = Some(now);
-        }
-    }
-
-    /// Forgets old failures, and those of each node that `begins_anew`.
-    pub fn forget(&mut self, begins_anew: impl Fn(usize) -> bool, now: Timestamp) {
-        for service in self.here.values_mut() {
-            service.failed_at.retain(|node, at| !begins_anew(*node) && now.since(*at) <= BOOKING_COUNTS_FOR);
-        }
-    }
-
-    /// Returns what to tell the other gateways.
-    pub fn account(&self) -> Services {
-        self.here.clone()
-    }
-
-    pub fn hear(&mut self, accounts: impl Iterator<Item = Services>) {
-        self.heard = accounts.collect();
-    }
-
-    /// Returns those of the nodes that are `out_of_service` which travellers need. A pause in their requests does not end that, and
-    /// neither does a single success of nodes that fail most of them.
-    pub fn review(&mut self, out_of_service: &BTreeSet<usize>, now: Timestamp) -> BTreeSet<usize> {
         let mut needed = BTreeSet::new();
-        self.candidates.retain(|(errand, node), candidate| {
-            if out_of_service.contains(node) {
-                let heard = self.heard.iter().filter_map(|services| services.get(errand));
-                candidate.compare(*node, self.here.get(errand), heard);
-            } else {
-                *candidate = Candidate { served_at: candidate.served_at, in_service_at: now, ..Candidate::default() };
+        for (&(errand, node), candidate) in &mut self.0 {
+            let known = candidate.preceding_failure.take();
+            if !out_of_service.contains(&node) {
+                continue;
             }
 
-            let is_needed = candidate.is_needed(now);
-            needed.extend(is_needed.then_some(*node));
-            // A request that hangs fails long after its traveller was served.
-            is_needed || now.since(candidate.served_at) <= BOOKING_COUNTS_FOR
-        });
+            let answered_at = candidate.answered_at;
+            let failures =
+                outcomes.failures(errand).filter(|(other, all)| *other != node && *all.start() <= answered_at);
+            let failed_at = failures.map(|(_, all)| answered_at.min(*all.end())).max().max(known);
+            candidate.preceding_failure =
+                failed_at.filter(|&failed_at| !Need { errand, failed_at, answered_at }.is_met(others, outcomes, now));
+            if candidate.preceding_failure.is_some() {
+                needed.insert(node);
+            }
+        }
         needed
     }
 }
 
-impl Candidate {
-    /// Takes how the other nodes have done the errand that this `node` has served.
-    fn compare<'a>(
-        &mut self,
-        node: usize,
-        here: Option<&'a Service>,
-        heard: impl Iterator<Item = &'a Service> + Clone,
-    ) {
-        let served_at = self.served_at;
-        let is_near = |at: Timestamp| at.since(served_at).max(served_at.since(at)) <= BOOKING_COUNTS_FOR;
-        let has_failure =
-            |service: &Service| service.failed_at.iter().any(|(other, at)| *other != node && is_near(*at));
-        self.was_needed_here |= here.is_some_and(has_failure);
-        if here.into_iter().chain(heard.clone()).any(has_failure) {
-            self.needed_at = Some(served_at);
+impl Need {
+    /// Returns whether one of these `nodes` has served the errand since the failure.
+    ///
+    /// If that node has failed too, it has to serve at the same gateway, because the way from there may be at fault. And travellers
+    /// have to do without their stand-in for a while, because it may serve only a few of them.
+    pub fn is_met(self, nodes: &BTreeSet<usize>, outcomes: &Outcomes, now: Timestamp) -> bool {
+        let is_idle = now.since(self.answered_at) >= BOOKING_COUNTS_FOR;
+        let mut serving = BTreeSet::new();
+        let mut in_doubt = BTreeSet::new();
+        for (node, service) in outcomes.of(self.errand).filter(|(node, _)| nodes.contains(node)) {
+            let has_taken_over = is_idle && service.served_at > Some(self.answered_at);
+            if service.failures.is_some() && !has_taken_over {
+                in_doubt.insert(node);
+            } else if service.served_at >= Some(self.failed_at) {
+                serving.insert(node);
+            }
         }
-
-        let witnesses = here.into_iter().chain(heard.filter(|_| !self.was_needed_here));
-        let reliefs = witnesses.filter_map(|service| service.served).filter(|(other, _)| *other != node);
-        self.relieved_at = self.relieved_at.max(reliefs.map(|(_, at)| at).max());
-    }
-
-    fn awaits_relief(&self) -> bool {
-        self.needed_at > Some(self.in_service_at) && self.relieved_at <= self.needed_at
-    }
-
-    fn is_needed(&self, now: Timestamp) -> bool {
-        let lasts = if self.awaits_relief() { FAILING_IS_FORGOTTEN_AFTER } else { BOOKING_COUNTS_FOR };
-        self.needed_at.is_some_and(|at| now.since(at) < lasts)
+        !serving.is_subset(&in_doubt)
     }
 }

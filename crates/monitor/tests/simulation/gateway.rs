@@ -140,7 +140,13 @@ impl Gateway {
                 };
 
                 let began = client.next_attempt;
-                let attempt = Attempt { booking: Some(client.booking), order: client.booking, began, outcome };
+                let attempt = Attempt {
+                    booking: Some(client.booking),
+                    caller: Some(client.booking),
+                    order: client.booking,
+                    began,
+                    outcome,
+                };
                 client.next_attempt = began + effect.took();
                 self.attempts.push((client.next_attempt, node, attempt));
                 if outcome == Outcome::Succeeded {
@@ -170,19 +176,22 @@ impl Gateway {
 
     /// Passes on the confirmation of a booking that was sent at this time.
     pub fn confirm(&mut self, began: Timestamp, now: Timestamp) {
-        self.attempts.push((now, 0, Attempt { booking: None, order: 0, began, outcome: Outcome::Succeeded }));
+        self.attempts.push((
+            now,
+            0,
+            Attempt { booking: None, caller: None, order: 0, began, outcome: Outcome::Succeeded },
+        ));
     }
 
-    /// Passes on a sign-in that its node answers with an error.
-    pub fn fail_sign_in(&mut self, node: usize, began: Timestamp) {
-        let outcome = ReadOutcome::Failed;
+    /// Passes on a sign-in that has this `outcome` at its node.
+    pub fn sign_in(&mut self, node: usize, outcome: ReadOutcome, began: Timestamp) {
         self.reads.push((began, node, ReadAttempt { kind: Step::SignIn, order: began.as_millis(), began, outcome }));
     }
 
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.
     pub fn book_taken_seat(&mut self, cluster: &Cluster, now: Timestamp) {
         let order = u64::MAX - now.as_millis();
-        let attempt = Attempt { booking: Some(order), order, began: now, outcome: Outcome::Failed };
+        let attempt = Attempt { booking: Some(order), caller: None, order, began: now, outcome: Outcome::Failed };
         self.attempts.extend(cluster.nodes().map(|node| (now, node, attempt)));
     }
 
@@ -296,6 +305,7 @@ impl Gateway {
             last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
             last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
             relied_on: self.status().relied_on.clone(),
+            has_unserved: self.status().has_unserved,
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

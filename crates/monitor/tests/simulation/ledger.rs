@@ -14,7 +14,7 @@ pub const fn second(second: u64) -> Timestamp {
 
 /// Returns an attempt of the booking that is made in this second.
 pub const fn keyed(at: u64, outcome: Outcome) -> Attempt {
-    Attempt { booking: Some(at), order: at, began: second(at), outcome }
+    Attempt { booking: Some(at), caller: Some(at), order: at, began: second(at), outcome }
 }
 
 pub const fn keyless(at: u64, outcome: Outcome) -> Attempt {
@@ -43,19 +43,24 @@ pub fn blamed_after(
     ledger.review(second(ended)).failing_nodes.into_keys().collect()
 }
 
-/// Regression test: one traveller's locked seat was a new outage after each booking of somebody else.
+/// Regression test: one traveller's locked seats were a new outage after each booking of somebody else. And with that mended, an
+/// outage that only she met with was an all-clear.
 #[test]
-fn a_booking_that_goes_on_hanging_after_another_has_succeeded_is_no_outage_unless_it_is_new_or_not_alone() {
+fn bookings_that_hang_for_one_traveller_leave_it_open_whether_others_can_book_until_one_tries() {
     let page = after(0, &[]);
-    for (hanging, is_failing) in [(vec![1], false), (vec![3], true), (vec![1, 2], true)] {
+    for (of_other, are_failing) in [(Outcome::Succeeded, false), (Outcome::Unanswered, true)] {
         let mut ledger = Ledger::default();
-        ledger.count(&[1, 2].map(|booking| (0, keyed(booking, Outcome::Unanswered))), page.status(), second(6));
-        ledger.count(&[(0, keyed(7, Outcome::Succeeded))], page.status(), second(7));
-        for at in (8..60).step_by(5) {
-            let repeated = |booking: &u64| (0, Attempt { began: second(at), ..keyed(*booking, Outcome::Unanswered) });
-            ledger.count(&Vec::from_iter(hanging.iter().map(repeated)), page.status(), second(at + 5));
+        for at in [1, 6, 11] {
+            let of_seat =
+                |seat| (0, Attempt { booking: Some(seat), caller: Some(0), ..keyed(at, Outcome::Unanswered) });
+            ledger.count(&[1, 2].map(of_seat), page.status(), second(at + 5));
         }
-        assert_eq!(ledger.review(second(65)).failures.is_some(), is_failing, "{hanging:?}");
+        let alone = ledger.review(second(16));
+        assert_eq!((alone.failures, alone.has_unserved), (None, true));
+
+        ledger.count(&[(0, keyed(17, of_other))], page.status(), second(22));
+        let afterwards = ledger.review(second(22));
+        assert_eq!((afterwards.failures.is_some(), afterwards.has_unserved), (are_failing, false));
     }
 }
 

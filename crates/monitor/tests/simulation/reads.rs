@@ -2,7 +2,7 @@
 
 use monitor::{
     Attempt, Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Observation, Outcome, Read, ReadAttempt,
-    ReadOutcome, Status, Step,
+    ReadOutcome, Remedy, Status, Step,
 };
 
 use crate::cluster::Defect::{CannotReach, Killed};
@@ -161,7 +161,8 @@ fn an_outage_goes_on_while_travellers_fail_at_the_next_step_and_ends_if_they_do_
                 vec![(Read::Departures, ReadOutcome::Served), (Read::Seats, seats)]
             };
             // One traveller had the seats before.
-            let attempt = Attempt { booking: None, order: 0, began: second(at), outcome: Outcome::Failed };
+            let attempt =
+                Attempt { booking: None, caller: None, order: 0, began: second(at), outcome: Outcome::Failed };
             ledger.count(&Vec::from_iter((at == 2).then_some((0, attempt))), page.status(), second(at));
             for (kind, outcome) in reads {
                 let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
@@ -232,7 +233,7 @@ fn nodes_that_fail_sign_ins_are_blamed_for_that_although_those_who_have_signed_i
 fn a_node_goes_on_failing_sign_ins_over_a_restart_of_the_gateway_whatever_else_it_serves() {
     let mut page = after(0, &[]);
     for _ in 0..25 {
-        page.gateways[0].fail_sign_in(1, page.now);
+        page.gateways[0].sign_in(1, ReadOutcome::Failed, page.now);
         page.pass(1);
     }
     page.gateways[0].restart(&page.cluster, page.now);
@@ -255,4 +256,61 @@ fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
         ledger.count_read(0, failed, page.status(), second(at));
     }
     assert!(ledger.review(second(30)).failing_nodes.is_empty());
+}
+
+/// Regression test: "Bookings are working" while a load balancer gave up on all sign-ins.
+#[test]
+fn bookings_are_not_confirmed_while_no_node_serves_the_travellers_although_none_is_blamed() {
+    for outcome in [ReadOutcome::Abandoned { was_served: true }, ReadOutcome::Refused] {
+        for (nodes, is_anybody_booking, expected) in
+            [(3, false, Bookings::Unknown), (2, false, Bookings::Yes), (3, true, Bookings::Yes)]
+        {
+            let mut page = after(0, &[]);
+            page.is_night = !is_anybody_booking;
+            for _ in 0..20 {
+                (0..nodes).for_each(|node| page.gateways[0].sign_in(node, outcome, page.now));
+                page.pass(1);
+            }
+            assert_eq!((page.status().bookings, page.status().problems.len()), (expected, 0), "{outcome:?} at {nodes}");
+
+            page.gateways[0].sign_in(0, ReadOutcome::Served, page.now);
+            page.pass(4);
+            assert_eq!((page.status().bookings, page.alerts.len()), (Bookings::Yes, 0));
+        }
+    }
+}
+
+/// Regression test: "Resolved" stood one second before the same alert.
+#[test]
+fn the_time_in_which_a_node_is_down_does_not_show_that_it_has_ceased_to_fail_requests() {
+    let mut page = after(0, &[]);
+    let fail_for = |page: &mut Page, seconds| {
+        for _ in 0..seconds {
+            page.gateways[0].sign_in(1, ReadOutcome::Failed, page.now);
+            page.pass(1);
+        }
+    };
+    fail_for(&mut page, 40);
+    page.cluster.defects.push((1, Killed));
+    page.pass(25);
+    page.cluster.defects.clear();
+    fail_for(&mut page, 40);
+
+    assert_eq!(page.told(Key::FailingCalls(1)), (1, 0));
+}
+
+/// Regression test: the node that had served all sign-ins was stopped, and nothing advised to start it.
+#[test]
+fn a_node_that_is_stopped_for_a_maintenance_is_to_be_started_when_all_others_fail_travellers() {
+    for (failing, is_advised) in [(1, false), (2, true)] {
+        let mut page = after(0, &[]);
+        page.gateways[0].out_of_service = vec![2];
+        page.set_maintenance(2, true);
+        page.cluster.defects.push((2, Killed));
+        for _ in 0..40 {
+            (0..failing).for_each(|node| page.gateways[0].sign_in(node, ReadOutcome::Failed, page.now));
+            page.pass(1);
+        }
+        assert_eq!(page.status().advice.iter().any(|advice| advice.remedy == Remedy::Start), is_advised);
+    }
 }

@@ -1,9 +1,14 @@
 //! Which nodes a gateway finds that its travellers need, although the majority could spare them.
 
-use monitor::{Ledger, Outcome, Read, ReadAttempt, ReadOutcome, Step};
+use std::collections::BTreeMap;
 
-use crate::cluster::{Class, Defect, Effect};
-use crate::ledger::{blamed_after, second};
+use failover::Timestamp;
+use monitor::{Account, Attempt, Ledger, Outcome, Read, ReadAttempt, ReadOutcome, Status, Step};
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use crate::cluster::{Class, Cluster, Defect, Effect};
+use crate::ledger::{blamed_after, keyed, second};
 use crate::page::Page;
 use crate::reads::count;
 use crate::rules::after;
@@ -22,18 +27,19 @@ fn needed(ledger: &mut Ledger, at: u64) -> Vec<usize> {
 }
 
 #[test]
-fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minutes_or_half_a_minute_if_it_is_relieved()
-{
+fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minutes_or_until_another_takes_one() {
     let page = without_service(&[2]);
     let cases = [
         (Outcome::Failed, 2, 2, [true, true, false]),
+        (Outcome::Blocked, 2, 2, [true, true, false]),
+        (Outcome::Failed, 2, 0, [false; 3]),
         (Outcome::Failed, 2, 1, [true, false, false]),
         (Outcome::Failed, 0, 2, [false; 3]),
         (Outcome::Unavailable, 2, 2, [false; 3]),
     ];
     for (first, taker, next_taker, expected) in cases {
         let mut ledger = Ledger::default();
-        blamed_after(&mut ledger, &page, (1, 1), &[(0, first), (taker, Outcome::Succeeded)]);
+        blamed_after(&mut ledger, &page, (1, 1), &[(1, first), (taker, Outcome::Succeeded)]);
         blamed_after(&mut ledger, &page, (9, 9), &[(next_taker, Outcome::Succeeded)]);
         let expected = expected.map(|is_needed| Vec::from_iter(is_needed.then_some(2)));
         assert_eq!([10, 32, 609].map(|at| needed(&mut ledger, at)), expected, "{first:?}, {taker}, {next_taker}");
@@ -59,13 +65,13 @@ fn a_need_that_is_over_does_not_return_when_the_node_takes_another_booking() {
 }
 
 #[test]
-fn a_need_passes_to_the_node_that_takes_the_bookings_now() {
+fn a_node_that_is_out_of_service_itself_relieves_no_other() {
     let page = without_service(&[1, 2]);
     let mut ledger = Ledger::default();
     blamed_after(&mut ledger, &page, (1, 1), &[(0, Outcome::Failed), (2, Outcome::Succeeded)]);
     blamed_after(&mut ledger, &page, (9, 9), &[(0, Outcome::Failed), (1, Outcome::Succeeded)]);
 
-    assert!(!needed(&mut ledger, 45).contains(&2) && needed(&mut ledger, 45).contains(&1));
+    assert!([1, 2].iter().all(|node| needed(&mut ledger, 45).contains(node)));
 }
 
 #[test]
@@ -75,7 +81,8 @@ fn a_node_that_is_out_of_service_is_needed_for_ten_minutes_after_it_has_served_a
         let mut ledger = Ledger::default();
         ledger.count(&[], page.status(), second(0));
         count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
-        count(&mut ledger, &page, 5, (0, Read::Seats, ReadOutcome::Unanswered));
+        let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Unanswered);
+        ledger.count_read(0, ReadAttempt { kind, order: 0, began: second(0), outcome }, page.status(), second(5));
         let mut needed_at = |at| {
             ledger.count(&[], page.status(), second(at));
             needed(&mut ledger, at)
@@ -144,17 +151,30 @@ fn a_node_stays_needed_while_the_others_serve_only_now_and_then() {
     }
 }
 
+/// Regression test: it was "safe to stop" half a minute after the last sign-in, which only it had served.
 #[test]
-fn what_a_node_has_served_in_service_or_in_an_earlier_maintenance_counts_for_half_a_minute_at_most() {
+fn what_a_node_has_served_in_service_or_in_an_earlier_maintenance_counts_too() {
     let (well, page) = (without_service(&[]), without_service(&[2]));
     for first in [&well, &page] {
         let mut ledger = Ledger::default();
         ask(&mut ledger, first, 1, None, (0, false));
         ask(&mut ledger, first, 1, None, (2, true));
-        ask(&mut ledger, &well, 5, None, (2, true));
+        blamed_after(&mut ledger, &well, (5, 5), &[]);
 
-        ledger.count(&[], page.status(), second(6));
-        assert_eq!([6, 35].map(|at| needed(&mut ledger, at) == [2]), [true, false]);
+        ledger.count(&[], page.status(), second(100));
+        assert_eq!(needed(&mut ledger, 100), [2]);
+    }
+}
+
+#[test]
+fn a_need_ends_on_a_busy_site_where_every_node_fails_a_request_now_and_then() {
+    let page = without_service(&[2]);
+    let mut ledger = Ledger::default();
+    ask(&mut ledger, &page, 1, None, (0, false));
+    ask(&mut ledger, &page, 1, None, (2, true));
+    for at in 2..100 {
+        ask(&mut ledger, &page, at, None, (0, at % 5 != 0));
+        assert_eq!(needed(&mut ledger, at).is_empty(), at >= 31, "at {at} s");
     }
 }
 
@@ -195,7 +215,7 @@ fn a_node_that_is_out_of_service_is_a_stand_in_when_it_serves_a_gateway_at_which
 
 /// Regression test: it was "safe to stop" after a restart of the gateway, until the next traveller tried.
 #[test]
-fn a_stand_in_outlasts_restarts_of_its_gateway_until_another_node_takes_a_booking() {
+fn a_stand_in_outlasts_restarts_of_its_gateway_until_the_other_nodes_have_served_every_errand() {
     let mut page = after(0, &[]);
     page.gateways[0].out_of_service = vec![2];
     page.is_night = true;
@@ -216,5 +236,155 @@ fn a_stand_in_outlasts_restarts_of_its_gateway_until_another_node_takes_a_bookin
 
     page.cluster.defects.clear();
     page.gateways[0].book(&page.cluster, 0, page.now);
+    for read in Read::ALL {
+        page.gateways[0].read(&page.cluster, 0, read, 0, page.now);
+    }
+    assert!(is_needed_after(&mut page, 2), "it may have been needed for sign-ins");
+
+    page.gateways[0].sign_in(0, ReadOutcome::Served, page.now);
     assert!(!is_needed_after(&mut page, 2));
+}
+
+/// What happens at a site whose last node is due for a maintenance.
+#[derive(Clone, Copy, Debug)]
+enum Event {
+    /// A traveller does one errand.
+    Visit(Option<Step>),
+    Lull(u64),
+    TakeOut,
+    Return,
+    Restart(usize),
+}
+
+/// Gateways with their ledgers. Pages reach each node through a gateway of its own.
+struct Site {
+    ledgers: Vec<Ledger>,
+    /// With the last node in service, and without.
+    statuses: [Status; 2],
+    is_out: bool,
+    now: u64,
+    /// All nodes but the last meet these errands like this.
+    faults: BTreeMap<Option<Step>, ReadOutcome>,
+}
+
+impl Site {
+    fn new(size: usize, gateways: usize, faults: BTreeMap<Option<Step>, ReadOutcome>) -> Self {
+        let statuses = [false, true].map(|is_out| {
+            let mut page = Page::open(Cluster::new(size), 0, Timestamp::from_millis(1_000));
+            page.set_maintenance(size - 1, is_out);
+            page.pass(20);
+            page.status().clone()
+        });
+        Self { ledgers: (0..gateways).map(|_| Ledger::default()).collect(), statuses, is_out: false, now: 0, faults }
+    }
+
+    /// Asks one node after the other. Returns the one that has served.
+    fn visit(&mut self, errand: Option<Step>) -> usize {
+        let (status, began) = (&self.statuses[usize::from(self.is_out)], second(self.now));
+        let (last, gateways) = (status.nodes.len() - 1, self.ledgers.len());
+        let fault = self.faults.get(&errand).copied();
+        let server = if fault.is_some() { last } else { 0 };
+        for node in 0..=server {
+            let ledger = &mut self.ledgers[node % gateways];
+            let outcome = fault.filter(|_| node != server).unwrap_or(ReadOutcome::Served);
+            match errand {
+                Some(kind) => {
+                    ledger.count_read(node, ReadAttempt { kind, order: self.now, began, outcome }, status, began)
+                }
+                None => ledger.count(&[(node, attempt_like(outcome, self.now))], status, began),
+            }
+        }
+        self.pass(1);
+        server
+    }
+
+    /// Returns whether any gateway finds the last node needed after so many seconds.
+    fn pass(&mut self, seconds: u64) -> bool {
+        self.now += seconds;
+        let (status, now) = (&self.statuses[usize::from(self.is_out)], second(self.now));
+        let accounts: Vec<Account> = self.ledgers.iter().map(Ledger::account).collect();
+        let mut is_needed = false;
+        for ledger in &mut self.ledgers {
+            ledger.count(&[], status, now);
+            ledger.hear(&accounts, status);
+            is_needed |= ledger.review(now).relied_on.contains(&[status.nodes.len() - 1].into());
+        }
+        is_needed
+    }
+
+    fn restart(&mut self, gateway: usize) {
+        let relied_on = self.ledgers[gateway].review(second(self.now)).relied_on;
+        self.ledgers[gateway] = Ledger::default();
+        self.ledgers[gateway].resume_reliance(relied_on, second(self.now));
+    }
+}
+
+fn attempt_like(outcome: ReadOutcome, at: u64) -> Attempt {
+    let outcome = match outcome {
+        ReadOutcome::Served | ReadOutcome::ServedLate => Outcome::Succeeded,
+        ReadOutcome::Failed => Outcome::Failed,
+        ReadOutcome::Unanswered => Outcome::Unanswered,
+        ReadOutcome::Refused => Outcome::Blocked,
+        ReadOutcome::Abandoned { .. } => Outcome::Abandoned,
+    };
+    keyed(at, outcome)
+}
+
+fn faults() -> impl Strategy<Value = BTreeMap<Option<Step>, ReadOutcome>> {
+    use ReadOutcome::*;
+    let outcome = prop::sample::select(&[Failed, Unanswered, Refused, Abandoned { was_served: true }][..]);
+    prop::collection::btree_map(prop::sample::select(&ERRANDS[..]), outcome, 0..=2)
+}
+
+fn events() -> impl Strategy<Value = Vec<Event>> {
+    let event = prop_oneof![
+        6 => prop::sample::select(&ERRANDS[..]).prop_map(Event::Visit),
+        2 => (1..200_u64).prop_map(Event::Lull),
+        2 => Just(Event::TakeOut),
+        1 => Just(Event::Return),
+        1 => (0..6_usize).prop_map(Event::Restart),
+    ];
+    prop::collection::vec(event, 1..25)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 1_000, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_node_is_needed_from_the_first_errand_that_only_it_serves_until_the_others_are_seen_to_be_repaired(
+        size in prop::sample::select(&[3, 5][..]),
+        gateways in 1..=3_usize,
+        faults in faults(),
+        events in events(),
+    ) {
+        let mut site = Site::new(size, gateways, faults);
+        let (mut stood_in_at, mut has_stood_in, mut has_restarted) = (None, false, false);
+        for event in events {
+            match event {
+                Event::Visit(errand) if site.visit(errand) > 0 => {
+                    (stood_in_at, has_stood_in, has_restarted) = (Some(site.now - 1), true, false);
+                }
+                Event::Visit(_) => {}
+                Event::Lull(seconds) => site.now += seconds,
+                Event::TakeOut => site.is_out = true,
+                Event::Return => site.is_out = false,
+                Event::Restart(gateway) => {
+                    site.restart(gateway % gateways);
+                    has_restarted = true;
+                }
+            }
+            // A gateway's record has what travellers need only of a node that is out of service.
+            stood_in_at.take_if(|at| (has_restarted && !site.is_out) || site.now + 1 >= *at + 600);
+
+            let is_needed = site.pass(1);
+            prop_assert!(is_needed || !site.is_out || stood_in_at.is_none(), "safe to stop at {} s", site.now);
+            prop_assert!(!is_needed || has_stood_in, "needed at {} s", site.now);
+        }
+
+        site.faults.clear();
+        for errand in ERRANDS {
+            site.visit(errand);
+        }
+        prop_assert!(!site.pass(30), "needed after the repair");
+    }
 }

@@ -7,16 +7,21 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use axum::body::Bytes;
-use axum::http::header::{AUTHORIZATION, CONTENT_ENCODING, CONTENT_LENGTH};
+use axum::http::header::{CONTENT_ENCODING, CONTENT_LENGTH};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode};
-use monitor::{Read, ReadAttempt, ReadOutcome, Step};
+use monitor::{ANSWERS_WITHIN, Read, ReadAttempt, ReadOutcome, Step};
 use serde::Deserialize;
 
-use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, Tally, patience, time_limit};
+use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, Tally, caller, patience, time_limit};
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+/// For how long in all the gateway may wait for the parts of a body. A page goes on for minutes while any arrive, but people do not.
+const BODY_MAY_TAKE: Duration = ANSWERS_WITHIN.saturating_mul(2);
+/// A read that is served this soon would have done for a traveller, even if its client has left. Pages leave sooner if another node
+/// answers, and so do probes, whereas a load balancer waits longer.
+const PROMPT_WITHIN: Duration = Duration::from_secs(2);
 
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
 pub struct Reading {
@@ -32,8 +37,7 @@ pub struct Reading {
     due: Instant,
     /// Since when it waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
-    /// For how much longer it may wait for parts of the body. A page goes on for minutes while any arrive, but people do not.
-    /// `None` once that time is over, and the read has been counted as unanswered.
+    /// For how much longer it may wait for parts of the body; `None` once that time is over, and the read has been counted as unanswered.
     body_may_take: Option<Duration>,
     /// Its client has left before the response.
     is_abandoned: bool,
@@ -59,7 +63,7 @@ impl Reading {
             return None;
         }
 
-        let caller = HASHER.hash_one((client, head.headers.get(AUTHORIZATION)));
+        let caller = caller(head, client);
         let order = match kind {
             Step::SignIn => HASHER.hash_one((client, account(body))),
             Step::Load(_) => HASHER.hash_one((caller, path)),
@@ -75,11 +79,15 @@ impl Reading {
             patience,
             due,
             waits_since: Some(began),
-            body_may_take: Some(2 * time_limit(page_timeout)),
+            body_may_take: Some(BODY_MAY_TAKE),
             is_abandoned: false,
             outcome: None,
             awaits_json: false,
         })
+    }
+
+    pub const fn step(&self) -> Step {
+        self.kind
     }
 
     /// Records that its client has left, and that the gateway waits in its place.
@@ -94,12 +102,18 @@ impl Reading {
         self.awaits_json = needs_body && !headers.contains_key(CONTENT_ENCODING);
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
+        let is_page = headers::is_web_page(headers::media_type(headers));
         self.outcome = match status.as_u16() {
-            200..300 if is_empty || headers::is_web_page(headers::media_type(headers)) => Some(ReadOutcome::Failed),
+            200..300 if is_empty || is_page => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
+            200..300 | 304 if self.is_abandoned && self.began.elapsed() >= PROMPT_WITHIN => {
+                Some(ReadOutcome::Abandoned { was_served: true })
+            }
             200..300 | 304 => Some(ReadOutcome::Served),
-            // A client can bring these about, by what it sends or by using up its connections.
-            501 | 503 => None,
+            // That follows wrong passwords.
+            429 if self.kind == Step::SignIn => None,
+            300..400 | 429 | 501 | 503 => Some(ReadOutcome::Refused),
+            400..500 if is_page => Some(ReadOutcome::Refused),
             500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
@@ -176,7 +190,6 @@ impl Drop for Reading {
             (Some(since), _) if since.elapsed() >= self.patience => ReadOutcome::Unanswered,
             (Some(_), _) if self.began.elapsed() >= GIVEN_UP_AFTER => ReadOutcome::Abandoned { was_served: false },
             (Some(_), _) | (None, None) => return,
-            (None, Some(ReadOutcome::Served)) if self.is_abandoned => ReadOutcome::Abandoned { was_served: true },
             (None, Some(outcome)) => outcome,
         };
         self.count(outcome);
@@ -189,7 +202,6 @@ mod tests {
     use axum::response::Html;
     use axum::{Json, Router};
     use futures_util::StreamExt as _;
-    use monitor::ANSWERS_WITHIN;
 
     use super::*;
     use crate::gateway::Target;
@@ -202,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_of_departures_or_seats_counts_if_it_is_served_fails_or_is_waited_for_in_vain() {
+    fn a_read_of_departures_or_seats_counts_if_it_is_served_fails_is_refused_or_is_waited_for_in_vain() {
         let tally = Arc::default();
         let read = |rest: &str| {
             Reading::begin(
@@ -230,6 +242,8 @@ mod tests {
         let expected = [
             (Step::Load(Read::Departures), ReadOutcome::Served),
             (Step::Load(Read::Seats), ReadOutcome::Failed),
+            (Step::Load(Read::Departures), ReadOutcome::Refused),
+            (Step::Load(Read::Departures), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Failed),
             (Step::Load(Read::Departures), ReadOutcome::Unanswered),
             (Step::Load(Read::Departures), ReadOutcome::ServedLate),
@@ -260,6 +274,17 @@ mod tests {
         let expected = [false, true].map(|was_served| ReadOutcome::Abandoned { was_served });
         assert_eq!(Vec::from_iter(reads.iter().map(|read| read.outcome)), expected);
         assert_eq!(reads[0].order, reads[1].order);
+    }
+
+    /// Regression test: "Bookings are failing", because probes gave up on departures that took 1.5 s.
+    #[test]
+    fn a_read_that_its_client_has_left_is_served_if_the_node_answers_within_two_seconds() {
+        let tally = Arc::default();
+        let mut followed = waiting_for(1, 1, &tally);
+        followed.note_leaving();
+        followed.hear(StatusCode::OK, &HeaderMap::new());
+        drop(followed);
+        assert_eq!(locked(&tally).read_outcomes(), [(Step::Load(Read::Seats), ReadOutcome::Served)]);
     }
 
     /// Regression test: bookings were said to work while the departures arrived at 60 bytes a second.

@@ -49,7 +49,8 @@ mod tests {
 
     /// Returns whether a booking that is confirmed in this second counts as a success.
     fn counts(replays: &mut Replays, booking: Option<u64>, at: u64) -> bool {
-        let attempt = monitor::Attempt { booking, order: 0, began: second(at), outcome: Outcome::Succeeded };
+        let attempt =
+            monitor::Attempt { booking, caller: None, order: 0, began: second(at), outcome: Outcome::Succeeded };
         let counts = Attempts { succeeded: 1, ..Attempts::default() };
         let mut tally = Tally { counts, attempts: vec![attempt], reads: Vec::new() };
         replays.discount(&mut tally, second(at));

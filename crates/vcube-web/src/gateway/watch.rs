@@ -1,7 +1,7 @@
 //! Finds out what becomes of a booking or a read, also if its client leaves.
 //!
 //! A page leaves a silent node within a second, and tries another. That says nothing about the node, which may be slow or may
-//! hang. So the gateway waits for one such request per node in the page's place. It also waits for each that is left at the last
+//! hang. So the gateway waits for one such request per node and errand in the page's place. It also waits for each that is left at the last
 //! moment, which would otherwise count as unanswered although a page may have been served.
 
 use std::ops::Range;
@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use axum::http::Response;
 use futures_util::future::BoxFuture;
+use monitor::Errand;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout_at};
 
@@ -37,7 +38,8 @@ impl Watch {
     pub async fn follow(&mut self, node: &Node, answer: BoxFuture<'static, Answer>, page_timeout: Duration) -> Answer {
         let now = Instant::now();
         let last_moment = now + patience(page_timeout)..now + time_limit(page_timeout);
-        let mut waiting = Waiting { watch: self, is_following: &node.following, last_moment, answer: None };
+        let errand = self.reading.as_ref().map_or(Errand::Booking, |reading| Errand::Before(reading.step()));
+        let mut waiting = Waiting { watch: self, is_following: &node.following[&errand], last_moment, answer: None };
         let result = waiting.answer.insert(answer).await;
         waiting.answer = None;
         result
@@ -107,7 +109,7 @@ mod tests {
     #[tokio::test]
     async fn a_call_that_is_left_at_the_last_moment_is_waited_for_as_long_as_a_page_would_even_while_another_is() {
         let node = nodes("http://a").remove(0);
-        let _other = node.following.lock().await;
+        let _other = node.following[&Errand::Booking].lock().await;
         let leave = async |after_ms, page_timeout| {
             let (sender, answer) = oneshot::channel();
             let mut watch = Watch::default();
@@ -124,10 +126,9 @@ mod tests {
 
     /// Regression test: nodes at which the seats hung stayed healthy, because pages left them so soon.
     #[tokio::test]
-    async fn a_read_that_its_client_leaves_counts_as_what_the_node_makes_of_it() {
-        for (answers, outcome) in
-            [(true, ReadOutcome::Abandoned { was_served: true }), (false, ReadOutcome::Unanswered)]
-        {
+    async fn a_read_that_its_client_leaves_counts_as_what_the_node_makes_of_it_even_while_one_of_another_kind_is_followed()
+     {
+        for (answers, outcome) in [(true, ReadOutcome::Served), (false, ReadOutcome::Unanswered)] {
             let (has_arrived, may_answer) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
             let signals = (has_arrived.clone(), may_answer.clone());
             let node = Router::new().fallback(async move || {
@@ -136,6 +137,7 @@ mod tests {
                 "[]"
             });
             let gateway = gateway(&configuration(&serve(node).await, ""));
+            let _of_other_kind = gateway.nodes[0].following[&Errand::load(Read::Seats)].lock().await;
 
             let target = Target::Node { index: 0, call: "/api/integrated/vehicles" };
             tokio::select! {
@@ -146,7 +148,7 @@ mod tests {
                 may_answer.notify_one();
             }
 
-            let _ended = gateway.nodes[0].following.lock().await;
+            let _ended = gateway.nodes[0].following[&Errand::load(Read::Departures)].lock().await;
             assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Step::Load(Read::Departures), outcome)]);
         }
     }

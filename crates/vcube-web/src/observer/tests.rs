@@ -25,7 +25,13 @@ fn each_attempt_at_any_node_is_counted_once_and_the_other_gateways_hear_of_the_l
     for node in &nodes {
         let mut tally = locked(&node.attempts);
         tally.counts = Attempts { succeeded: 0, refused: 2, failed: 1 };
-        tally.attempts.push(Attempt { booking: None, order: 0, began: clock::now(), outcome: Outcome::Failed });
+        tally.attempts.push(Attempt {
+            booking: None,
+            caller: None,
+            order: 0,
+            began: clock::now(),
+            outcome: Outcome::Failed,
+        });
     }
     observer.run = Run::new(&nodes);
     let healths = observer.identify(&nodes);

@@ -58,7 +58,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
     let observer = locked(observer);
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
-    let bookings = observer.status().bookings.as_str().to_owned();
+    let (bookings, has_unserved) = (observer.status().bookings.as_str().to_owned(), observer.status().has_unserved);
     let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 
@@ -77,6 +77,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
         process,
         ids,
         bookings,
+        has_unserved,
         reaches_node,
         is_full: turned_away.is_full,
         refuses_pages: turned_away.refuses_pages,

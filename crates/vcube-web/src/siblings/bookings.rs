@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, ByRead, Errand, ReadAccount, Service, Standing, Verdict};
+use monitor::{Account, Errand, Service, Standing, Verdict};
 use serde::{Deserialize, Serialize};
 
 /// Each booking that another gateway names is searched for at every review, so no more than this many are taken.
@@ -30,27 +30,20 @@ pub struct Latest {
     served: Vec<(u64, String)>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     verdicts: BTreeMap<String, AgedVerdict>,
-    #[serde(default)]
-    reads: ByRead<AgedReads>,
-    /// By the name of each errand.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    services: BTreeMap<String, AgedService>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    outcomes: Vec<AgedService>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct AgedService {
-    served_ms_ago: Option<(String, u64)>,
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    failed_ms_ago: BTreeMap<String, u64>,
-}
-
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct AgedReads {
+    errand: String,
+    node: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     served_ms_ago: Option<u64>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    failing: Vec<String>,
+    /// The first and the last failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    failed_ms_ago: Option<(u64, u64)>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -74,9 +67,11 @@ impl Latest {
     pub fn of(account: Account, key: impl Fn(usize) -> String, now: Timestamp) -> Self {
         let ms_ago = |at| now.since(at).as_millis() as u64;
         let aged = |verdict: Verdict| AgedVerdict { standing: verdict.standing, ms_ago: ms_ago(verdict.at) };
-        let aged_service = |service: &Service| AgedService {
-            served_ms_ago: service.served.map(|(node, at)| (key(node), ms_ago(at))),
-            failed_ms_ago: service.failed_at.iter().map(|(node, at)| (key(*node), ms_ago(*at))).collect(),
+        let aged_service = |((errand, node), service): ((Errand, usize), Service)| AgedService {
+            errand: errand.as_str().into(),
+            node: key(node),
+            served_ms_ago: service.served_at.map(ms_ago),
+            failed_ms_ago: service.failures.map(|all| (ms_ago(*all.start()), ms_ago(*all.end()))),
         };
         Self {
             is_outdated: false,
@@ -88,15 +83,7 @@ impl Latest {
             unserved: account.unserved,
             served: account.served.into_iter().map(|(booking, node)| (booking, key(node))).collect(),
             verdicts: account.verdicts.into_iter().map(|(node, verdict)| (key(node), aged(verdict))).collect(),
-            reads: ByRead::from_fn(|read| AgedReads {
-                served_ms_ago: account.reads[read].served_at.map(ms_ago),
-                failing: account.reads[read].failing.iter().map(|node| key(*node)).collect(),
-            }),
-            services: account
-                .services
-                .iter()
-                .map(|(errand, one)| (errand.as_str().into(), aged_service(one)))
-                .collect(),
+            outcomes: account.services.into_iter().map(aged_service).collect(),
         }
     }
 
@@ -104,12 +91,10 @@ impl Latest {
     pub fn account(&self, position: impl Fn(&str) -> Option<usize>, asked: Timestamp) -> Account {
         let ago = |ms| asked.saturating_sub(Duration::from_millis(ms));
         let dated = |verdict: &AgedVerdict| Verdict { standing: verdict.standing, at: ago(verdict.ms_ago) };
-        let dated_node = |key: &str, ms: u64| Some((position(key)?, ago(ms)));
-        let service = |errand: Errand| {
-            let aged = self.services.get(errand.as_str())?;
-            let served = aged.served_ms_ago.as_ref().and_then(|(key, ms)| dated_node(key, *ms));
-            let failed_at = aged.failed_ms_ago.iter().filter_map(|(key, ms)| dated_node(key, *ms)).collect();
-            Some((errand, Service { served, failed_at }))
+        let service = |aged: &AgedService| {
+            let errand = Errand::ALL.into_iter().find(|errand| errand.as_str() == aged.errand)?;
+            let failures = aged.failed_ms_ago.map(|(first, last)| ago(first)..=ago(last));
+            Some(((errand, position(&aged.node)?), Service { served_at: aged.served_ms_ago.map(ago), failures }))
         };
         let served = self.served.iter().take(MOST_COMPARED);
         Account {
@@ -130,11 +115,7 @@ impl Latest {
                 .iter()
                 .filter_map(|(key, verdict)| Some((position(key)?, dated(verdict))))
                 .collect(),
-            reads: ByRead::from_fn(|read| ReadAccount {
-                served_at: self.reads[read].served_ms_ago.map(ago),
-                failing: self.reads[read].failing.iter().filter_map(|key| position(key)).collect(),
-            }),
-            services: Errand::ALL.into_iter().filter_map(service).collect(),
+            services: self.outcomes.iter().filter_map(service).collect(),
         }
     }
 
@@ -164,7 +145,7 @@ mod tests {
 
     /// Returns an account whose times begin at this second, and which is about this node.
     fn account(from: u64, node: usize) -> Account {
-        let service = Service { served: Some((node, second(from))), failed_at: [(node, second(from + 3))].into() };
+        let service = Service { served_at: Some(second(from)), failures: Some(second(from + 2)..=second(from + 3)) };
         Account {
             is_outdated: false,
             misses_gateway: true,
@@ -175,11 +156,7 @@ mod tests {
             unserved: vec![7],
             served: vec![(8, node)],
             verdicts: [(node, Verdict { standing: Standing::Blamed, at: second(from + 2) })].into(),
-            reads: ByRead::from_fn(|read| ReadAccount {
-                served_at: Some(second(from + read as u64)),
-                failing: [node].into(),
-            }),
-            services: Errand::ALL.map(|errand| (errand, service.clone())).into(),
+            services: Errand::ALL.map(|errand| ((errand, node), service.clone())).into(),
         }
     }
 

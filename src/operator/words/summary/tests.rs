@@ -209,9 +209,13 @@ fn problems_of_a_kind_share_a_sentence_and_those_of_bookings_have_none() {
         (Key::Absent(1), Fault::UnreachableLeader, "Node 1 cannot be reached, but still leads."),
         (Key::UnlistedDown, Fault::UnlistedDown { count: 2 }, "2 members that are not in the list are down."),
         (Key::CutOff(1), Fault::CutOff, "Node 1 is cut off from the majority."),
-        (Key::FailingCalls(1), Fault::FailingCalls(Failing::CallsOfGateway), "Node 1 fails requests."),
+        (
+            Key::FailingCalls(1),
+            Fault::FailingCalls(Failing::CallsOfGateway),
+            "Node 1 has failed requests in the last minute.",
+        ),
         (Key::FailingCalls(1), Fault::FailingCalls(Failing::Bookings), "Node 1 fails bookings."),
-        (Key::FailingCalls(1), Fault::FailingCalls(Failing::SignIns), "Node 1 fails sign-ins."),
+        (Key::FailingCalls(1), Fault::FailingCalls(Failing::SignIns), "Node 1 has failed sign-ins in the last minute."),
         (
             Key::FailingCalls(1),
             Fault::FailingCalls(Failing::CallsFromHere),

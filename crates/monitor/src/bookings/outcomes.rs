@@ -1,0 +1,121 @@
+//! What has last become of each kind of request at each node. A page may ask each node through another gateway, so the gateways
+//! compare notes.
+//!
+//! It takes many failures to blame a node. But the first one is a reason not to count on it, until it has served again.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+use failover::Timestamp;
+
+use crate::policy::{BOOKING_COUNTS_FOR, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, SILENCE_SHOWS_WITHIN};
+use crate::reads::{Read, Step};
+
+/// What a traveller needs a node for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Errand {
+    Before(Step),
+    Booking,
+}
+
+impl Errand {
+    pub const ALL: [Self; 4] =
+        [Self::Before(Step::SignIn), Self::load(Read::Departures), Self::load(Read::Seats), Self::Booking];
+
+    pub const fn load(read: Read) -> Self {
+        Self::Before(Step::Load(read))
+    }
+
+    /// Returns the name by which gateways speak of it.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Before(Step::SignIn) => "sign-in",
+            Self::Before(Step::Load(read)) => read.as_str(),
+            Self::Booking => "booking",
+        }
+    }
+}
+
+/// How one node has done one errand at one gateway. A request is dated from its beginning, because one that hangs ends long after
+/// another node has served its traveller.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Service {
+    pub served_at: Option<Timestamp>,
+    /// From the first to the last one that its traveller has had nothing of, until the node is trusted again.
+    pub failures: Option<RangeInclusive<Timestamp>>,
+}
+
+pub type Services = BTreeMap<(Errand, usize), Service>;
+
+#[derive(Debug, Default)]
+pub struct Outcomes {
+    here: Services,
+    /// What each gateway has last said.
+    heard: Vec<Services>,
+}
+
+impl Outcomes {
+    pub fn note_success(&mut self, errand: Errand, node: usize, began: Timestamp) {
+        let service = self.here.entry((errand, node)).or_default();
+        service.served_at = service.served_at.max(Some(began));
+    }
+
+    pub fn note_failure(&mut self, errand: Errand, node: usize, began: Timestamp) {
+        let failures = self.here.entry((errand, node)).or_default().failures.get_or_insert(began..=began);
+        *failures = began.min(*failures.start())..=began.max(*failures.end());
+    }
+
+    /// Forgets what is old or made up for, and the failures that have begun with the loss of a node which `is_lost`. Earlier ones
+    /// stay, because a restart may not cure them.
+    pub fn forget(&mut self, is_lost: impl Fn(usize) -> bool, now: Timestamp) {
+        self.here.retain(|(_, node), Service { served_at, failures }| {
+            served_at.take_if(|at| now.since(*at) >= FAILING_IS_FORGOTTEN_AFTER);
+            failures.take_if(|failures| {
+                // A node that fails most requests serves one now and then.
+                let has_recovered = *served_at > Some(*failures.end());
+                let count_for = if has_recovered { BOOKING_COUNTS_FOR } else { FAILING_IS_FORGOTTEN_AFTER };
+                let are_explained = now.since(*failures.start()) <= SILENCE_SHOWS_WITHIN && is_lost(*node);
+                are_explained || now.since(*failures.end()) >= count_for
+            });
+            served_at.is_some() || failures.is_some()
+        });
+    }
+
+    /// Returns what to tell the other gateways.
+    pub fn account(&self) -> Services {
+        self.here.clone()
+    }
+
+    pub fn hear(&mut self, accounts: impl Iterator<Item = Services>) {
+        self.heard = accounts.collect();
+    }
+
+    /// Returns how each node has done an errand, once for each gateway that has asked it.
+    pub fn of(&self, errand: Errand) -> impl Iterator<Item = (usize, &Service)> {
+        let gateways = std::iter::once(&self.here).chain(&self.heard);
+        let services = gateways.flat_map(move |services| services.range((errand, 0)..=(errand, usize::MAX)));
+        services.map(|((_, node), service)| (*node, service))
+    }
+
+    /// Returns the failures of each node at an errand, once for each gateway that has seen any.
+    pub fn failures(&self, errand: Errand) -> impl Iterator<Item = (usize, &RangeInclusive<Timestamp>)> {
+        self.of(errand).filter_map(|(node, service)| Some((node, service.failures.as_ref()?)))
+    }
+
+    /// Returns when any node has last served an errand.
+    pub fn served_at(&self, errand: Errand) -> Option<Timestamp> {
+        self.of(errand).filter_map(|(_, service)| service.served_at).max()
+    }
+
+    /// Returns when a traveller was last turned away at a `step`, if all these `nodes` have done that since any was served, and for
+    /// longer than an election takes.
+    pub fn turned_away_at(&self, step: Step, nodes: &BTreeSet<usize>) -> Option<Timestamp> {
+        let served_at = self.served_at(Errand::Before(step));
+        let failures = || self.failures(Errand::Before(step)).filter(|(_, all)| Some(*all.end()) > served_at);
+
+        let failing: BTreeSet<usize> = failures().map(|(node, _)| node).collect();
+        let first = failures().map(|(_, all)| *all.start()).min().max(served_at)?;
+        let last = failures().map(|(_, all)| *all.end()).max()?;
+        (failing.is_superset(nodes) && last.since(first) >= FAILING_FOR).then_some(last)
+    }
+}
