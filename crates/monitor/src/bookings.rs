@@ -5,6 +5,7 @@
 
 mod account;
 mod attempt;
+mod doubt;
 mod excuses;
 mod outage;
 mod outcomes;
@@ -17,22 +18,24 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, LOSS_SHOWS_WITHIN, STABLE_AFTER};
+use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_WITHIN};
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
 use crate::{Bookings, Failing, FailsAt, Failures, Leader, Status};
 pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
+use doubt::Doubt;
 pub(crate) use excuses::has_other_problem;
 use excuses::{
-    Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_stop, nodes_to_try, reports_quorum,
+    Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_lost, is_stop, nodes_to_try,
+    reports_quorum,
 };
 use outage::Outage;
 use outcomes::Outcomes;
 pub use outcomes::{Errand, Service};
 use reliance::Reliance;
-pub use reliance::ReliedOn;
+pub use reliance::{Needs, ReliedOn};
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
@@ -74,8 +77,7 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
-    /// What travellers need, whatever the majority.
-    pub relied_on: ReliedOn,
+    pub needs: Needs,
 }
 
 impl Experience {
@@ -107,8 +109,7 @@ pub struct Ledger {
     misses_gateway: bool,
     /// Some gateway does not hear another, so not every failed booking is compared with those that were served.
     are_gateways_parted: bool,
-    /// The nodes that travellers depend on, if their errors cannot merely say that they lack a route.
-    telling: BTreeSet<usize>,
+    doubt: Doubt,
     reads: FailedReads,
     shutout: Shutout,
     outage: Outage,
@@ -155,8 +156,8 @@ impl Ledger {
     }
 
     /// Continues what travellers needed then, until the other nodes are seen to serve them.
-    pub fn resume_reliance(&mut self, groups: ReliedOn, at: Timestamp) {
-        self.reliance.resume(groups, at);
+    pub fn resume_reliance(&mut self, needs: Needs, at: Timestamp) {
+        self.reliance.resume(needs, at);
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
@@ -194,6 +195,9 @@ impl Ledger {
         }
         if read.outcome.is_failure() {
             self.outcomes.note_failure(Errand::Before(read.kind), node, read.began);
+            if is_telling && !is_lost(node, status) {
+                self.doubt.fail(read);
+            }
         } else {
             self.note_served(Errand::Before(read.kind), node, read.began, now);
         }
@@ -349,24 +353,13 @@ impl Ledger {
             succeeded_here_at,
             is_success_outdated,
             lost_at,
-            has_unserved: self.has_unserved(now),
+            has_unserved: self.doubt.review(&self.outcomes, succeeded_at, now) || self.streak.is_inconclusive(),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            relied_on: self.reliance.review(&self.outcomes, now),
+            needs: self.reliance.review(&self.outcomes, now),
         }
-    }
-
-    /// Returns whether the last that is known of travellers is that no node has served them.
-    fn has_unserved(&self, now: Timestamp) -> bool {
-        // Those who have signed in and loaded their seats before may still book.
-        let counts = |at: Timestamp| {
-            now.since(at) < STABLE_AFTER && self.succeeded_at.is_none_or(|booked| at.since(booked) > FAILING_FOR)
-        };
-        let is_turned_away =
-            |step| !self.telling.is_empty() && self.outcomes.turned_away_at(step, &self.telling).is_some_and(counts);
-        self.streak.is_inconclusive() || Step::ALL.into_iter().any(is_turned_away)
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {
@@ -377,6 +370,7 @@ impl Ledger {
     fn excuse(&mut self, status: &Status, now: Timestamp) {
         if status.is_stopped() {
             self.streak.excuse();
+            self.doubt = Doubt::default();
         }
         if status.leader != self.leader.0 {
             self.leader = (status.leader, now);
@@ -407,12 +401,9 @@ impl Ledger {
         // The gateway's own calls show sooner than travellers do that a node has recovered.
         self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
-        self.outcomes.forget(|node| status.is_stopped() || is_gone(node, status), now);
+        self.outcomes.forget(|node| status.is_stopped() || is_lost(node, status), now);
 
-        let to_try = (!is_stop(status)).then(|| nodes_to_try(status));
-        self.telling =
-            to_try.clone().filter(|all| all.iter().all(|node| reports_quorum(*node, status))).unwrap_or_default();
-        self.shutout.follow(to_try, now);
+        self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {

@@ -70,7 +70,8 @@ mod unlisted;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{
-    Account, Attempt, Attempts, Errand, Experience, Ledger, Outcome, ReliedOn, Service, Standing, Verdict, remember,
+    Account, Attempt, Attempts, Errand, Experience, Ledger, Needs, Outcome, ReliedOn, Service, Standing, Verdict,
+    remember,
 };
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names};

@@ -9,7 +9,6 @@ use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::logs::Logs;
 use crate::lookout::Lookout;
-use crate::margin::still_running;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
     BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
@@ -221,6 +220,15 @@ impl Monitor {
         self.tracks.experience.lost_at.is_some_and(|at| self.lookout.now.since(at) < FAILURES_SHOW_WITHIN)
     }
 
+    fn has_just_booked(&self) -> bool {
+        self.tracks.experience.telling_success().is_some_and(|at| self.lookout.now.since(at) <= FAILING_FOR)
+    }
+
+    /// The gateway that says so may not have heard of the bookings at another.
+    fn has_unserved(&self) -> bool {
+        self.tracks.experience.has_unserved && !self.has_just_booked()
+    }
+
     fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis, stop.disproved_at);
         let is_complete = !self.lookout.is_opening();
@@ -249,10 +257,12 @@ impl Monitor {
             .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
 
         let unlisted_ids = diagnosis.unlisted_members.possible_ids(self.status.unlisted_ids.as_deref());
+        let needs = self.tracks.experience.needs.among(&nodes);
 
         let mut status = Status {
             total: nodes.len(),
-            relied_on: still_running(&self.tracks.experience.relied_on, &nodes),
+            relied_on: needs.relied_on(&nodes),
+            needs,
             nodes,
             problems,
             advice: Vec::new(),
@@ -261,7 +271,7 @@ impl Monitor {
             stops_recur: self.tracks.stops_recur(),
             was_last_stop_at_gateway: self.tracks.by_gateways.as_ref().is_some_and(|all| all.was_last_stop_at_gateway),
             awaits_booking: self.awaits_booking(),
-            has_unserved: self.tracks.experience.has_unserved,
+            has_unserved: self.has_unserved(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
             is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
@@ -295,7 +305,7 @@ impl Monitor {
         if obstacle.is_some() && self.lookout.sight == Sight::Clear {
             return Bookings::No;
         }
-        if self.awaits_booking() || self.tracks.experience.has_unserved {
+        if self.awaits_booking() || self.has_unserved() {
             return Bookings::Unknown;
         }
 
@@ -311,8 +321,7 @@ impl Monitor {
         let keeping_up =
             (0..self.evidence.len()).filter(|node| self.votes(*node, diagnosis) && keeps_up(*node)).count();
         // Nodes that fail some bookings may take others.
-        let has_just_booked =
-            self.tracks.experience.telling_success().is_some_and(|at| self.lookout.now.since(at) <= FAILING_FOR);
+        let has_just_booked = self.has_just_booked();
         let takes_bookings = |node: usize| {
             let tracks = &self.tracks.nodes[node];
             // That a node is not blamed proves nothing while it is excused, which a ledger decides by the last status.
@@ -350,7 +359,7 @@ impl Monitor {
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
-            || !self.tracks.experience.relied_on.is_empty()
+            || !self.tracks.experience.needs.groups.is_empty()
             || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;

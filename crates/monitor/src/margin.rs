@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, ReliedOn, Remedy, Status, majority};
+use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status, majority};
 
 /// What remains of the majority after a node is stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -147,13 +147,6 @@ impl Status {
         let cut = self.problems.iter().filter_map(|problem| problem.key.link());
         cut.filter(|link| !self.doubtful_links.contains(link)).chain(self.doubtful_links.iter().copied())
     }
-}
-
-/// Returns the groups without the nodes that have ceased to run.
-pub fn still_running(groups: &ReliedOn, nodes: &[NodeStatus]) -> ReliedOn {
-    let may_run = |node: &usize| nodes.get(*node).is_some_and(|node| node.runs || node.contact == Contact::Unchecked);
-    let running = |group: &BTreeSet<usize>| BTreeSet::from_iter(group.iter().copied().filter(may_run));
-    groups.iter().map(running).filter(|group| !group.is_empty()).collect()
 }
 
 #[cfg(test)]

@@ -35,10 +35,6 @@ pub enum Step {
     Load(Read),
 }
 
-impl Step {
-    pub const ALL: [Self; 3] = [Self::SignIn, Self::Load(Read::Departures), Self::Load(Read::Seats)];
-}
-
 /// A value for each kind of [`Read`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ByRead<T> {
@@ -99,7 +95,8 @@ impl ReadOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadAttempt {
     pub kind: Step,
-    /// Identifies who wants which list or which account, or only who if it was abandoned. It stays the same when a traveller tries again.
+    /// Identifies who wants which list or which account, or only who if a list was abandoned or refused. It
+    /// stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,
     pub outcome: ReadOutcome,

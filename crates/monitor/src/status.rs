@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use failover::{FailureReason, Maintenance, Timestamp};
 
 use crate::policy::TRAILING_ENTRIES;
-use crate::{Advice, Elsewhere, Fault, Key, Member, Network, Pace, Problem, ReliedOn, Sight, Subject, TwoLeaders};
+use crate::{
+    Advice, Elsewhere, Fault, Key, Member, Needs, Network, Pace, Problem, ReliedOn, Sight, Subject, TwoLeaders,
+};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -162,7 +164,9 @@ pub struct Status {
     pub can_serve: bool,
     /// Bookings keep stopping or failing, so nothing can be spared in between.
     pub stops_recur: bool,
-    /// What travellers need of the nodes that run, whatever the majority.
+    /// What a gateway records of its travellers.
+    pub needs: Needs,
+    /// What follows from that for the nodes that run, whatever the majority.
     pub relied_on: ReliedOn,
     /// See [`crate::Recorded::was_last_stop_at_gateway`].
     pub(crate) was_last_stop_at_gateway: bool,

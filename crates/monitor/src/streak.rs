@@ -91,9 +91,11 @@ impl Streak {
         self.is_long
     }
 
-    /// Returns whether they have timed out again and again, but for one traveller alone. A seat that is locked looks the same as an outage.
+    /// Returns whether they are too few for a problem, and yet more than one traveller's mistakes. Timeouts are no mistake, but for
+    /// one traveller they may come from a seat that is locked.
     pub fn is_inconclusive(&self) -> bool {
-        !self.is_long && self.sole_caller.is_some() && self.unanswered >= TELLING_ATTEMPTS
+        let are_of_several = self.sole_caller.is_none() && self.lasted() >= FAILING_FOR;
+        !self.is_long && (are_of_several || self.unanswered >= TELLING_ATTEMPTS)
     }
 
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {

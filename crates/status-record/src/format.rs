@@ -1,5 +1,6 @@
 //! `/status.json`. It is public, so it has no private address, person or note, and no number of successful bookings.
 
+use std::collections::BTreeSet;
 use std::ops::{Not, Range};
 
 use monitor::ByRead;
@@ -49,6 +50,9 @@ pub struct Page {
     /// What travellers need. Earlier versions do not say.
     #[serde(default)]
     pub relied_on: monitor::ReliedOn,
+    /// See [`monitor::Needs::stand_ins`]. Earlier versions do not say.
+    #[serde(default)]
+    pub stand_ins: BTreeSet<usize>,
     /// When a booking last succeeded through this gateway.
     pub last_booking: Option<u64>,
     /// When a booking last succeeded through any gateway that this one has heard since its start. Earlier versions do not say.

@@ -24,6 +24,8 @@ pub struct History {
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
     pub relied_on: Vec<Reliance>,
+    /// One for each node that travellers need if it is out of service.
+    pub stand_ins: Vec<Reliance>,
     /// A gateway that answers says that no node has served the last travellers.
     pub has_unserved: bool,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
@@ -84,11 +86,12 @@ impl History {
         // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
 
-        let mut relied_on = Vec::new();
+        let (mut relied_on, mut stand_ins) = (Vec::new(), Vec::new());
         for (replica, witness) in replicas.iter().zip(&witnesses) {
             let unheard_since = replica.is_lost().then_some(witness.heard_at);
             let reliance = |nodes| Reliance { gateway: replica.origin.clone(), nodes, unheard_since };
             relied_on.extend(replica.relied_on(machines).map(reliance));
+            stand_ins.extend(replica.stand_ins(machines).into_iter().map(|node| reliance(vec![node])));
         }
 
         let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);
@@ -101,6 +104,7 @@ impl History {
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             relied_on,
+            stand_ins,
             has_unserved: replicas.iter().any(|replica| replica.has_unserved()),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),

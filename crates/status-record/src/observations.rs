@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use failover::{Duration, Timestamp};
-use monitor::{Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Observation, Recorded, Scope, Status};
+use monitor::{
+    Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Needs, Observation, Recorded, Scope, Status,
+};
 
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -47,7 +49,10 @@ impl History {
         experience.once_blamed.extend(self.undecided_blames(now_ms).flat_map(|one| positions.of_subject(one)));
         let listed =
             |one: &Reliance| BTreeSet::from_iter((0..keys.len()).filter(|node| one.nodes.contains(&keys[*node])));
-        experience.relied_on = self.reliances(now_ms).map(listed).filter(|group| !group.is_empty()).collect();
+        experience.needs = Needs {
+            groups: remembered(&self.relied_on, now_ms).map(listed).filter(|group| !group.is_empty()).collect(),
+            stand_ins: remembered(&self.stand_ins, now_ms).flat_map(listed).collect(),
+        };
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
@@ -106,15 +111,10 @@ impl History {
 
     /// Returns the origins of the gateways whose travellers depend on a few nodes.
     pub fn gateways_with_few_nodes(&self, browser_ms: u64) -> Vec<String> {
-        let reliances = self.reliances(browser_ms.saturating_add_signed(self.ahead_ms));
+        let reliances = remembered(&self.relied_on, browser_ms.saturating_add_signed(self.ahead_ms));
         let mut origins: Vec<String> = reliances.map(|one| one.gateway.clone()).collect();
         origins.dedup();
         origins
-    }
-
-    /// A gateway that has ceased to answer may be restarting, or out of this page's reach. Its travellers need what they did before.
-    fn reliances(&self, now_ms: u64) -> impl Iterator<Item = &Reliance> {
-        self.relied_on.iter().filter(move |one| one.unheard_since.is_none_or(|at| is_remembered(at, now_ms)))
     }
 
     /// Compares the nodes that the gateways watch now with those that have these `keys`.
@@ -163,6 +163,11 @@ impl History {
             is_watched && !troubled.contains(&keys[*node])
         })
     }
+}
+
+/// A gateway that has ceased to answer may be restarting, or out of this page's reach. Its travellers need what they did before.
+fn remembered(all: &[Reliance], now_ms: u64) -> impl Iterator<Item = &Reliance> {
+    all.iter().filter(move |one| one.unheard_since.is_none_or(|at| is_remembered(at, now_ms)))
 }
 
 /// Returns whether what travellers met with at this time still counts.

@@ -1,5 +1,6 @@
 //! What a browser has loaded of one gateway's record.
 
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use crate::clock::{CLOCKS_AGREE_WITHIN_MS, difference};
@@ -90,6 +91,7 @@ impl Replica {
             keys: self.page.keys.clone(),
             ids: Vec::new(),
             relied_on: monitor::ReliedOn::new(),
+            stand_ins: BTreeSet::new(),
             bookings: self.page.bookings.clone(),
             last_booking: None,
             last_booking_anywhere: None,
@@ -174,6 +176,12 @@ impl Replica {
         let nodes = self.nodes(machines);
         let groups = self.page.relied_on.iter();
         groups.map(move |group| group.iter().filter_map(|position| nodes.get(*position)?.clone()).collect())
+    }
+
+    /// Returns the machines that have stood in for others there.
+    pub(crate) fn stand_ins(&self, machines: &Machines<'_>) -> Vec<String> {
+        let nodes = self.nodes(machines);
+        self.page.stand_ins.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
     }
 
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.

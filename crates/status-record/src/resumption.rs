@@ -2,7 +2,7 @@
 //! those that only travellers meet with, that come and go, or that a dead node hides.
 
 use failover::{Duration, Timestamp};
-use monitor::{FAILING_IS_FORGOTTEN_AFTER, Failing, Ledger, Monitor, ReliedOn};
+use monitor::{FAILING_IS_FORGOTTEN_AFTER, Failing, Ledger, Monitor, Needs};
 
 use crate::cause::{failing_named, read_named};
 use crate::{Entry, Incident, Kind, Recorder};
@@ -13,7 +13,7 @@ pub const RESUMED_WITHIN_MS: u64 = 60_000;
 /// What was so at the end of the last run. The nodes are positions in the new list.
 pub struct LastRun {
     pub open: Vec<Entry>,
-    pub relied_on: ReliedOn,
+    pub needs: Needs,
     pub ended: Timestamp,
 }
 
@@ -25,7 +25,7 @@ impl LastRun {
             self.open.clear();
         }
         if pause >= FAILING_IS_FORGOTTEN_AFTER {
-            self.relied_on.clear();
+            self.needs = Needs::default();
         }
         self
     }
@@ -36,7 +36,7 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     let ended = last_run.ended;
     let mut monitor = Monitor::new(nodes, now);
     let mut ledger = Ledger::default();
-    ledger.resume_reliance(last_run.relied_on.clone(), ended);
+    ledger.resume_reliance(last_run.needs.clone(), ended);
     for entry in &last_run.open {
         match (entry.kind, &entry.nodes[..]) {
             (Kind::FailingBookings, _) => match entry.cause.as_deref().and_then(read_named) {

@@ -128,20 +128,16 @@ impl Identity {
 }
 
 impl End {
-    /// A backend answers in JSON, and some explain a mistake in plain text. A web page is that of a proxy or a firewall.
     fn of(status: StatusCode, media_type: &str, body: &[u8]) -> Self {
-        let is_page = headers::is_web_page(media_type);
         Self::With(match status.as_u16() {
-            200..300 if !is_page => Outcome::Succeeded,
+            200..300 if !headers::is_web_page(media_type) => Outcome::Succeeded,
             // Pages follow no redirect. A follower says 421 or 503 if it does not forward a booking.
             300..400 | 421 | 503 => Outcome::Unavailable,
-            429 => Outcome::Blocked,
-            400..500 if is_page => Outcome::Blocked,
+            400..500 if is_blocked(status, media_type) => Outcome::Blocked,
             // Another 409 may say that an earlier attempt is still running.
             409 if serde_json::from_slice(body).is_ok_and(|body: Value| body["error"] == "seat_taken") => {
                 Outcome::Taken
             }
-            403..=405 if media_type.eq_ignore_ascii_case("text/plain") => Outcome::Blocked,
             400..500 => return Self::Refused,
             504 => Outcome::Unanswered,
             _ => Outcome::Failed,
@@ -175,6 +171,12 @@ impl Drop for Attempt {
             tally.attempts.push(monitor::Attempt { booking, caller: Some(caller), order, began, outcome });
         }
     }
+}
+
+/// Returns whether a 4xx is that of a limiter, a proxy or a firewall. A backend answers in JSON, and some explain a mistake in plain text.
+fn is_blocked(status: StatusCode, media_type: &str) -> bool {
+    let is_plain_refusal = matches!(status.as_u16(), 403..=405) && media_type.eq_ignore_ascii_case("text/plain");
+    status == StatusCode::TOO_MANY_REQUESTS || is_plain_refusal || headers::is_web_page(media_type)
 }
 
 /// Identifies a traveller. A backend without tokens takes the user from a header.

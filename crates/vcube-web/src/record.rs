@@ -143,7 +143,7 @@ impl Record {
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
-        locked(&self.content).note_reliance(&review.status.relied_on);
+        locked(&self.content).note_needs(&review.status.needs);
 
         self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
         if review.attempts.succeeded > 0 {
@@ -365,9 +365,9 @@ mod tests {
     #[test]
     fn a_node_that_travellers_need_is_published_and_handed_to_the_next_process_for_ten_minutes() {
         let (mut record, mut status) = (record(), steady(2));
-        status.relied_on = [[1].into()].into();
+        status.needs = monitor::Needs { groups: [[1].into()].into(), stand_ins: [1].into() };
         record.follow(&review(&status, 0));
-        assert_eq!(page(&record).relied_on, status.relied_on);
+        assert_eq!((page(&record).relied_on, page(&record).stand_ins), (status.needs.groups, status.needs.stand_ins));
 
         let saved = serde_json::to_string(&locked(&record.content).head).unwrap();
         let handed_on = |address: &str, at| {
@@ -375,9 +375,9 @@ mod tests {
             content.head = serde_json::from_str(&saved).unwrap();
             let mut next = Record::in_memory(Arc::new(content.into()), RecordClock::new(BEGAN_MS, second(0)));
             let machine = Machine { name: None, address: address.into(), id: None };
-            let last_run = next.begin_run(vec![(address.into(), machine)], second(at));
-            Vec::from_iter(last_run.relied_on.into_iter().flatten())
+            let needs = next.begin_run(vec![(address.into(), machine)], second(at)).needs;
+            Vec::from_iter(needs.groups.into_iter().flatten().chain(needs.stand_ins))
         };
-        assert_eq!([handed_on("b", 599), handed_on("a", 59), handed_on("b", 600)], [vec![0], vec![], vec![]]);
+        assert_eq!([handed_on("b", 599), handed_on("a", 59), handed_on("b", 600)], [vec![0, 0], vec![], vec![]]);
     }
 }

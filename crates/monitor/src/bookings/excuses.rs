@@ -70,6 +70,11 @@ pub fn is_gone(index: usize, status: &Status) -> bool {
     node.is_gone() || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
 }
 
+/// Returns whether the node is gone, or out of the gateway's reach. The checks show when that is over.
+pub fn is_lost(index: usize, status: &Status) -> bool {
+    is_gone(index, status) || status.nodes.get(index).is_some_and(|node| node.contact == Contact::Lost)
+}
+
 /// Returns whether what travellers meet with at a node is not held against it.
 pub fn has_other_problem(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return true };

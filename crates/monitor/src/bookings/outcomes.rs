@@ -3,12 +3,12 @@
 //!
 //! It takes many failures to blame a node. But the first one is a reason not to count on it, until it has served again.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use failover::Timestamp;
 
-use crate::policy::{BOOKING_COUNTS_FOR, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, SILENCE_SHOWS_WITHIN};
+use crate::policy::{BOOKING_COUNTS_FOR, FAILING_IS_FORGOTTEN_AFTER, SILENCE_SHOWS_WITHIN};
 use crate::reads::{Read, Step};
 
 /// What a traveller needs a node for.
@@ -105,17 +105,5 @@ impl Outcomes {
     /// Returns when any node has last served an errand.
     pub fn served_at(&self, errand: Errand) -> Option<Timestamp> {
         self.of(errand).filter_map(|(_, service)| service.served_at).max()
-    }
-
-    /// Returns when a traveller was last turned away at a `step`, if all these `nodes` have done that since any was served, and for
-    /// longer than an election takes.
-    pub fn turned_away_at(&self, step: Step, nodes: &BTreeSet<usize>) -> Option<Timestamp> {
-        let served_at = self.served_at(Errand::Before(step));
-        let failures = || self.failures(Errand::Before(step)).filter(|(_, all)| Some(*all.end()) > served_at);
-
-        let failing: BTreeSet<usize> = failures().map(|(node, _)| node).collect();
-        let first = failures().map(|(_, all)| *all.start()).min().max(served_at)?;
-        let last = failures().map(|(_, all)| *all.end()).max()?;
-        (failing.is_superset(nodes) && last.since(first) >= FAILING_FOR).then_some(last)
     }
 }

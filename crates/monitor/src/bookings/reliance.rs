@@ -15,6 +15,36 @@ use crate::{Contact, Key, NodeStatus, Status};
 /// Groups of nodes. Travellers need at least one node of each group.
 pub type ReliedOn = BTreeSet<BTreeSet<usize>>;
 
+/// What the travellers of a gateway need, whatever the majority.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Needs {
+    pub groups: ReliedOn,
+    /// The nodes that have served in place of others, and have not been relieved. They count once they are out of service, which a
+    /// page knows sooner than a gateway does.
+    pub stand_ins: BTreeSet<usize>,
+}
+
+impl Needs {
+    /// Returns them without the groups' `nodes` that have ceased to run.
+    pub(crate) fn among(&self, nodes: &[NodeStatus]) -> Self {
+        let running =
+            |group: &BTreeSet<usize>| BTreeSet::from_iter(group.iter().copied().filter(|node| may_run(*node, nodes)));
+        let groups = self.groups.iter().map(running).filter(|group| !group.is_empty()).collect();
+        Self { groups, stand_ins: self.stand_ins.clone() }
+    }
+
+    /// Returns the groups, with one for each stand-in that counts.
+    pub(crate) fn relied_on(&self, nodes: &[NodeStatus]) -> ReliedOn {
+        let counts = |node: &usize| may_run(*node, nodes) && nodes[*node].is_out_of_service();
+        let stand_ins = self.stand_ins.iter().copied().filter(counts).map(|node| BTreeSet::from([node]));
+        self.groups.iter().cloned().chain(stand_ins).collect()
+    }
+}
+
+fn may_run(node: usize, nodes: &[NodeStatus]) -> bool {
+    nodes.get(node).is_some_and(|node| node.runs || node.contact == Contact::Unchecked)
+}
+
 #[derive(Debug, Default)]
 pub struct Reliance {
     choice: Choice,
@@ -29,7 +59,7 @@ pub struct Reliance {
 /// What travellers needed when an earlier run ended. The record does not say for which errand.
 #[derive(Debug, Default)]
 struct Inherited {
-    groups: ReliedOn,
+    needs: Needs,
     ended: Timestamp,
 }
 
@@ -50,11 +80,11 @@ struct Choice {
 
 impl Reliance {
     /// Takes what travellers needed when an earlier run ended `at` this time.
-    pub fn resume(&mut self, groups: ReliedOn, at: Timestamp) {
-        if !groups.is_empty() {
+    pub fn resume(&mut self, needs: Needs, at: Timestamp) {
+        if !needs.groups.is_empty() {
             self.note_use(at);
         }
-        self.inherited = Inherited { groups, ended: at };
+        self.inherited = Inherited { needs, ended: at };
     }
 
     /// Takes the status by which the following requests are judged.
@@ -89,26 +119,26 @@ impl Reliance {
     }
 
     /// Returns what travellers need. A pause in their requests does not show that they have ceased to.
-    pub fn review(&mut self, outcomes: &Outcomes, now: Timestamp) -> ReliedOn {
+    pub fn review(&mut self, outcomes: &Outcomes, now: Timestamp) -> Needs {
         let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
         self.remaining.retain(|_, at| is_recent(*at));
 
         let Choice { is_known, fit, is_narrow, out_of_service, in_service } = &self.choice;
-        let Inherited { groups: inherited, ended } = &mut self.inherited;
-        let is_met = |errand| Need { errand, failed_at: *ended, answered_at: *ended }.is_met(in_service, outcomes, now);
-        inherited.retain(|group| {
-            let stands_in = group.is_subset(out_of_service) && !Errand::ALL.into_iter().all(is_met);
-            is_recent(*ended) && (!is_known || fit.is_empty() || stands_in)
+        let Inherited { needs: inherited, ended } = &mut self.inherited;
+        inherited.groups.retain(|_| is_recent(*ended) && (!is_known || fit.is_empty()));
+        inherited.stand_ins.retain(|&node| {
+            let need = |errand| Need { errand, node, failed_at: *ended, answered_at: *ended };
+            is_recent(*ended) && !Errand::ALL.into_iter().all(|errand| need(errand).is_met(in_service, outcomes, now))
         });
-        let mut groups = inherited.clone();
 
+        let mut needs = inherited.clone();
+        needs.stand_ins.extend(self.stand_ins.review(outcomes, out_of_service, in_service, now));
         // One that is not fit cannot take the place of another.
-        let stand_ins = self.stand_ins.review(outcomes, out_of_service, in_service, now).into_iter();
-        groups.extend(stand_ins.chain(self.remaining.keys().copied()).map(|node| BTreeSet::from([node])));
+        needs.groups.extend(self.remaining.keys().map(|node| BTreeSet::from([*node])));
         if *is_narrow && !fit.is_empty() && self.used_at.is_some_and(is_recent) {
-            groups.insert(fit.clone());
+            needs.groups.insert(fit.clone());
         }
-        groups
+        needs
     }
 }
 

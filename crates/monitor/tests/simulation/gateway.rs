@@ -94,8 +94,8 @@ impl Gateway {
 
     /// Begins another run. It keeps its record, and continues what still counts of that.
     pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
-        let (open, relied_on) = (self.publish(&keys(cluster)).open, self.status().relied_on.clone());
-        let last_run = LastRun { open, relied_on, ended: self.reviewed }.after(now.since(self.reviewed));
+        let (open, needs) = (self.publish(&keys(cluster)).open, self.status().needs.clone());
+        let last_run = LastRun { open, needs, ended: self.reviewed }.after(now.since(self.reviewed));
         let (monitor, mut ledger) = status_record::resume(&last_run, cluster.nodes().len(), now);
         if let Some(at) = self.ledger.succeeded_here_at() {
             ledger.resume_success(at);
@@ -191,7 +191,7 @@ impl Gateway {
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.
     pub fn book_taken_seat(&mut self, cluster: &Cluster, now: Timestamp) {
         let order = u64::MAX - now.as_millis();
-        let attempt = Attempt { booking: Some(order), caller: None, order, began: now, outcome: Outcome::Failed };
+        let attempt = Attempt { booking: Some(order), caller: Some(0), order, began: now, outcome: Outcome::Failed };
         self.attempts.extend(cluster.nodes().map(|node| (now, node, attempt)));
     }
 
@@ -304,7 +304,8 @@ impl Gateway {
         status_record::Page {
             last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
             last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
-            relied_on: self.status().relied_on.clone(),
+            relied_on: self.status().needs.groups.clone(),
+            stand_ins: self.status().needs.stand_ins.clone(),
             has_unserved: self.status().has_unserved,
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),

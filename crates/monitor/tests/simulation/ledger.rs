@@ -64,6 +64,23 @@ fn bookings_that_hang_for_one_traveller_leave_it_open_whether_others_can_book_un
     }
 }
 
+/// Regression test: on a quiet site, bookings "were working" until the fourth traveller had failed.
+#[test]
+fn bookings_are_in_doubt_from_the_second_traveller_who_gets_errors() {
+    let page = after(0, &[]);
+    for (second_caller, is_in_doubt) in [(1, false), (2, true)] {
+        let mut ledger = Ledger::default();
+        for (at, caller) in [(1, 1), (19, second_caller)] {
+            ledger.count(
+                &[(0, Attempt { caller: Some(caller), ..keyed(at, Outcome::Failed) })],
+                page.status(),
+                second(at),
+            );
+        }
+        assert_eq!(ledger.review(second(19)).has_unserved, is_in_doubt);
+    }
+}
+
 #[test]
 fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
     let page = after(30, &[(2, Killed)]);

@@ -258,12 +258,13 @@ fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
     assert!(ledger.review(second(30)).failing_nodes.is_empty());
 }
 
-/// Regression test: "Bookings are working" while a load balancer gave up on all sign-ins.
+/// Regression test: "Bookings are working" while a load balancer gave up on all sign-ins, and while a firewall refused the seats at the
+/// only node that pages asked.
 #[test]
 fn bookings_are_not_confirmed_while_no_node_serves_the_travellers_although_none_is_blamed() {
     for outcome in [ReadOutcome::Abandoned { was_served: true }, ReadOutcome::Refused] {
         for (nodes, is_anybody_booking, expected) in
-            [(3, false, Bookings::Unknown), (2, false, Bookings::Yes), (3, true, Bookings::Yes)]
+            [(3, false, Bookings::Unknown), (1, false, Bookings::Unknown), (3, true, Bookings::Yes)]
         {
             let mut page = after(0, &[]);
             page.is_night = !is_anybody_booking;
@@ -312,5 +313,24 @@ fn a_node_that_is_stopped_for_a_maintenance_is_to_be_started_when_all_others_fai
             page.pass(1);
         }
         assert_eq!(page.status().advice.iter().any(|advice| advice.remedy == Remedy::Start), is_advised);
+    }
+}
+
+#[test]
+fn one_client_that_is_refused_or_travellers_who_are_served_at_the_second_node_leave_no_doubt() {
+    let page = after(0, &[]);
+    for is_one_client in [true, false] {
+        let mut ledger = Ledger::default();
+        for at in (1..100).step_by(10) {
+            let (kind, order) = (Step::Load(Read::Seats), if is_one_client { 0 } else { at });
+            let refused = ReadAttempt { kind, order, began: second(at), outcome: ReadOutcome::Refused };
+            ledger.count_read(0, refused, page.status(), second(at));
+            assert!(!ledger.review(second(at)).has_unserved, "at {at} s");
+
+            if !is_one_client {
+                count(&mut ledger, &page, at + 1, (1, Read::Seats, ReadOutcome::Served));
+                ledger.review(second(at + 1));
+            }
+        }
     }
 }

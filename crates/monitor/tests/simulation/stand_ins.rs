@@ -23,7 +23,7 @@ fn without_service(nodes: &[usize]) -> Page {
 }
 
 fn needed(ledger: &mut Ledger, at: u64) -> Vec<usize> {
-    ledger.review(second(at)).relied_on.into_iter().flatten().collect()
+    ledger.review(second(at)).needs.stand_ins.into_iter().collect()
 }
 
 #[test]
@@ -41,8 +41,11 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
         let mut ledger = Ledger::default();
         blamed_after(&mut ledger, &page, (1, 1), &[(1, first), (taker, Outcome::Succeeded)]);
         blamed_after(&mut ledger, &page, (9, 9), &[(next_taker, Outcome::Succeeded)]);
-        let expected = expected.map(|is_needed| Vec::from_iter(is_needed.then_some(2)));
-        assert_eq!([10, 32, 609].map(|at| needed(&mut ledger, at)), expected, "{first:?}, {taker}, {next_taker}");
+        assert_eq!(
+            [10, 32, 609].map(|at| needed(&mut ledger, at).contains(&2)),
+            expected,
+            "{first:?}, {taker}, {next_taker}"
+        );
     }
 }
 
@@ -61,7 +64,7 @@ fn a_need_that_is_over_does_not_return_when_the_node_takes_another_booking() {
     blamed_after(&mut ledger, &page, (9, 9), &[(1, Outcome::Succeeded)]);
 
     blamed_after(&mut ledger, &page, (50, 50), &[(2, Outcome::Succeeded)]);
-    assert!(needed(&mut ledger, 51).is_empty());
+    assert!(!needed(&mut ledger, 51).contains(&2));
 }
 
 #[test]
@@ -71,7 +74,7 @@ fn a_node_that_is_out_of_service_itself_relieves_no_other() {
     blamed_after(&mut ledger, &page, (1, 1), &[(0, Outcome::Failed), (2, Outcome::Succeeded)]);
     blamed_after(&mut ledger, &page, (9, 9), &[(0, Outcome::Failed), (1, Outcome::Succeeded)]);
 
-    assert!([1, 2].iter().all(|node| needed(&mut ledger, 45).contains(node)));
+    assert_eq!(needed(&mut ledger, 45), [1, 2]);
 }
 
 #[test]
@@ -189,8 +192,7 @@ fn a_node_that_is_taken_out_is_not_needed_for_its_own_failures_or_those_of_a_nod
         ask(&mut ledger, &well, 1, None, (failing, false));
         ask(&mut ledger, &well, 2, None, (2, true));
         ledger.count(&[], page.status(), second(3));
-        let alone = ledger.review(second(3)).relied_on.into_iter().flatten().filter(|node| *node == 2);
-        assert_eq!(Vec::from_iter(alone), expected, "node {failing}");
+        assert_eq!(needed(&mut ledger, 3), expected, "node {failing}");
     }
 }
 
@@ -243,6 +245,21 @@ fn a_stand_in_outlasts_restarts_of_its_gateway_until_the_other_nodes_have_served
 
     page.gateways[0].sign_in(0, ReadOutcome::Served, page.now);
     assert!(!is_needed_after(&mut page, 2));
+}
+
+/// Regression test: it was "safe to stop" for the 2 s in which the gateway had yet to hear of the maintenance.
+#[test]
+fn a_page_knows_that_a_node_is_needed_as_soon_as_it_takes_it_out_of_service_and_not_before() {
+    let mut page = after(0, &[]);
+    page.gateways[0].sign_in(0, ReadOutcome::Failed, page.now);
+    page.gateways[0].sign_in(2, ReadOutcome::Served, page.now);
+    page.pass(15);
+
+    for is_out in [false, true, false] {
+        page.set_maintenance(2, is_out);
+        page.pass(1);
+        assert_eq!(page.status().is_last_resort(2), is_out);
+    }
 }
 
 /// What happens at a site whose last node is due for a maintenance.
@@ -307,15 +324,15 @@ impl Site {
         for ledger in &mut self.ledgers {
             ledger.count(&[], status, now);
             ledger.hear(&accounts, status);
-            is_needed |= ledger.review(now).relied_on.contains(&[status.nodes.len() - 1].into());
+            is_needed |= ledger.review(now).needs.stand_ins.contains(&(status.nodes.len() - 1));
         }
         is_needed
     }
 
     fn restart(&mut self, gateway: usize) {
-        let relied_on = self.ledgers[gateway].review(second(self.now)).relied_on;
+        let needs = self.ledgers[gateway].review(second(self.now)).needs;
         self.ledgers[gateway] = Ledger::default();
-        self.ledgers[gateway].resume_reliance(relied_on, second(self.now));
+        self.ledgers[gateway].resume_reliance(needs, second(self.now));
     }
 }
 
@@ -373,11 +390,11 @@ proptest! {
                     has_restarted = true;
                 }
             }
-            // A gateway's record has what travellers need only of a node that is out of service.
-            stood_in_at.take_if(|at| (has_restarted && !site.is_out) || site.now + 1 >= *at + 600);
+            // While the node is in service, no gateway remembers the failures that another one has forgotten.
+            stood_in_at.take_if(|at| (has_restarted && gateways > 1 && !site.is_out) || site.now + 1 >= *at + 600);
 
             let is_needed = site.pass(1);
-            prop_assert!(is_needed || !site.is_out || stood_in_at.is_none(), "safe to stop at {} s", site.now);
+            prop_assert!(is_needed || stood_in_at.is_none(), "safe to stop at {} s", site.now);
             prop_assert!(!is_needed || has_stood_in, "needed at {} s", site.now);
         }
 

@@ -13,7 +13,7 @@ use axum::http::{HeaderMap, Method, StatusCode};
 use monitor::{ANSWERS_WITHIN, Read, ReadAttempt, ReadOutcome, Step};
 use serde::Deserialize;
 
-use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, Tally, caller, patience, time_limit};
+use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, Tally, caller, is_blocked, patience, time_limit};
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -102,18 +102,16 @@ impl Reading {
         self.awaits_json = needs_body && !headers.contains_key(CONTENT_ENCODING);
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
-        let is_page = headers::is_web_page(headers::media_type(headers));
+        let media_type = headers::media_type(headers);
         self.outcome = match status.as_u16() {
-            200..300 if is_empty || is_page => Some(ReadOutcome::Failed),
+            200..300 if is_empty || headers::is_web_page(media_type) => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
             200..300 | 304 if self.is_abandoned && self.began.elapsed() >= PROMPT_WITHIN => {
                 Some(ReadOutcome::Abandoned { was_served: true })
             }
             200..300 | 304 => Some(ReadOutcome::Served),
-            // That follows wrong passwords.
-            429 if self.kind == Step::SignIn => None,
-            300..400 | 429 | 501 | 503 => Some(ReadOutcome::Refused),
-            400..500 if is_page => Some(ReadOutcome::Refused),
+            300..400 | 501 | 503 => Some(ReadOutcome::Refused),
+            400..500 if is_blocked(status, media_type) => Some(ReadOutcome::Refused),
             500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
@@ -153,7 +151,10 @@ impl Reading {
 
     fn count(&self, outcome: ReadOutcome) {
         // What one caller brings about by itself counts as one order, whichever lists it wants.
-        let order = if matches!(outcome, ReadOutcome::Abandoned { .. }) { self.caller } else { self.order };
+        let order = match (self.kind, outcome) {
+            (Step::Load(_), ReadOutcome::Abandoned { .. } | ReadOutcome::Refused) => self.caller,
+            _ => self.order,
+        };
         let mut tally = locked(&self.tally);
         if tally.reads.len() < MOST_KEPT {
             let began = clock::now().saturating_sub(self.began.elapsed());
@@ -307,7 +308,7 @@ mod tests {
 
     /// Regression test: everything was said to work while nobody could sign in.
     #[test]
-    fn a_sign_in_counts_unless_it_is_refused() {
+    fn a_sign_in_counts_unless_the_backend_finds_a_mistake_in_it() {
         let (tally, mut head) = (Arc::default(), get("/", &[]));
         head.method = Method::POST;
         for status in [200, 400, 401, 429, 500] {
@@ -316,7 +317,8 @@ mod tests {
             sign_in.hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
         }
 
-        let expected = [ReadOutcome::Served, ReadOutcome::Failed].map(|outcome| (Step::SignIn, outcome));
+        let expected =
+            [ReadOutcome::Served, ReadOutcome::Refused, ReadOutcome::Failed].map(|outcome| (Step::SignIn, outcome));
         assert_eq!(locked(&tally).read_outcomes(), expected);
     }
 

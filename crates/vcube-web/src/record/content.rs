@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::ReliedOn;
+use monitor::Needs;
 use serde::{Deserialize, Serialize};
 use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, Storage};
 
@@ -59,6 +59,9 @@ pub struct Head {
     /// The addresses of each group of nodes that travellers rely on. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     relied_on: Vec<Vec<String>>,
+    /// The addresses of the nodes that have stood in for others. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    stand_ins: Vec<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -150,16 +153,18 @@ impl Content {
         self.listed.iter().map(|place| self.head.machines[*place].id.clone()).collect()
     }
 
-    /// Takes groups of positions in the list.
-    pub fn note_reliance(&mut self, groups: &ReliedOn) {
+    /// Takes needs whose nodes are positions in the list.
+    pub fn note_needs(&mut self, needs: &Needs) {
         let address = |node: &usize| self.head.machines[self.listed[*node]].address.clone();
-        self.head.relied_on = groups.iter().map(|group| group.iter().map(address).collect()).collect();
+        self.head.relied_on = needs.groups.iter().map(|group| group.iter().map(address).collect()).collect();
+        self.head.stand_ins = needs.stand_ins.iter().map(address).collect();
     }
 
-    /// Returns those groups, with the `position` of each address that has one.
-    fn relied_on(&self, position: impl Fn(&String) -> Option<usize>) -> ReliedOn {
-        let groups = self.head.relied_on.iter().map(|group| BTreeSet::from_iter(group.iter().filter_map(&position)));
-        groups.filter(|group| !group.is_empty()).collect()
+    /// Returns those needs, with the `position` of each address that has one.
+    fn needs(&self, position: impl Fn(&String) -> Option<usize>) -> Needs {
+        let positions = |addresses: &Vec<String>| BTreeSet::from_iter(addresses.iter().filter_map(&position));
+        let groups = self.head.relied_on.iter().map(positions).filter(|group| !group.is_empty()).collect();
+        Needs { groups, stand_ins: positions(&self.head.stand_ins) }
     }
 
     pub fn last_booking(&self) -> Option<u64> {
@@ -195,7 +200,7 @@ impl Content {
         };
 
         let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
-        let last_run = LastRun { open: open.iter().map(listed).collect(), relied_on: self.relied_on(position), ended };
+        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(position), ended };
         last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
     }
 
@@ -250,13 +255,15 @@ impl Content {
             .rev()
             .filter(|entry| entry.kind.is_of_bookings() || matches!(entry.kind, Kind::Watched | Kind::Unchecked));
         let position = |address: &String| self.listed.iter().position(|at| self.head.machines[*at].address == *address);
+        let Needs { groups: relied_on, stand_ins } = self.needs(position);
         Page {
             format: FORMAT,
             edition: self.edition,
             keys: self.keys.clone(),
             storage: self.storage,
             last_booking: self.head.last_booking,
-            relied_on: self.relied_on(position),
+            relied_on,
+            stand_ins,
             open: open.map(|entry| Entry { ended: None, ..self.published(entry) }).collect(),
             ended: self.ended.range(start..end).map(|entry| self.published(entry)).collect(),
             first: self.first + start as u64,
