@@ -39,6 +39,9 @@ texts! {
         why_last_resort =
             "des voyageurs peuvent en dépendre\u{a0}; reconnectez-vous et réservez pour voir si un autre nœud les sert",
             "travellers may depend on it; sign in anew and book to see whether another node serves them";
+        why_hidden =
+            "cette page ne voit pas une passerelle, dont les voyageurs peuvent en dépendre",
+            "this page cannot see one gateway, whose travellers may depend on it";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",

@@ -92,9 +92,10 @@ texts! {
 
         all_answer = "Tous les nœuds répondent", "All nodes answer";
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
-        unserved =
-            "Aucun nœud n’a servi les derniers voyageurs. Reconnectez-vous et réservez une place pour voir l’erreur.",
-            "No node has served the last travellers. Sign in anew and make a booking to see the error.";
+        unserved = "Aucun nœud n’a servi les derniers voyageurs.", "No node has served the last travellers.";
+        unserved_advice =
+            "Reconnectez-vous et réservez une place pour voir l’erreur.",
+            "Sign in anew and make a booking to see the error.";
         /// Values: how many nodes answer, and how many there are.
         answering: Counted<2> =
             Counted { one: t("Nœuds qui répondent\u{a0}: {0}/{1}."), many: t("Nœuds qui répondent\u{a0}: {0}/{1}.") },

@@ -27,6 +27,8 @@ pub(crate) struct GatewayTrouble {
     /// This browser cannot reach them.
     pub lost: Vec<String>,
     pub without_nodes: Vec<String>,
+    /// These are not amiss as far as the gateway that reports can tell.
+    pub working: Vec<String>,
     /// Their travellers depend on a few nodes. That is news only if the nodes themselves leave more of a margin.
     pub with_few_nodes: Vec<String>,
     /// They have no connection left for some visitors.
@@ -48,6 +50,11 @@ pub(crate) struct GatewayTrouble {
 }
 
 impl GatewayTrouble {
+    /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need.
+    pub fn hides_needs(&self) -> bool {
+        self.working.iter().any(|origin| self.lost.contains(origin) || self.withholding.contains(origin))
+    }
+
     /// Returns which of `all` gateways to ask about the others, one after the other. The page's `own` origin is the empty one. It
     /// may be lost, or be a web server without such a report. The `agreeing` gateways have the page's list in their records.
     fn reporters(&self, own: &String, all: Vec<String>, agreeing: &[String]) -> Vec<String> {
@@ -82,13 +89,22 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
     let Some(gateways) = answer["gateways"].as_array() else {
         let unknown = known.without_nodes.iter().filter(|origin| !reach.contains_key(*origin));
         let blind = reach.iter().filter(|(_, reaches_node)| !**reaches_node).map(|(origin, _)| origin);
-        return GatewayTrouble { is_asked: true, without_nodes: unknown.chain(blind).cloned().collect(), ..known };
+        let without_nodes = unknown.chain(blind).cloned().collect();
+        return GatewayTrouble { is_asked: true, working: Vec::new(), without_nodes, ..known };
     };
 
-    let mut trouble =
-        GatewayTrouble { is_asked: true, without_nodes: Vec::new(), with_other_nodes: Vec::new(), ..known };
+    let mut trouble = GatewayTrouble {
+        is_asked: true,
+        working: Vec::new(),
+        without_nodes: Vec::new(),
+        with_other_nodes: Vec::new(),
+        ..known
+    };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
+        if gateway["state"] == "up" {
+            trouble.working.push(origin.to_owned());
+        }
         if gateway["state"] == "no_node" || (gateway["state"] == "lost" && reach.get(origin) == Some(&false)) {
             trouble.without_nodes.push(origin.to_owned());
         }
@@ -150,6 +166,17 @@ mod tests {
     use super::*;
     use crate::api_service::failover::FailureReason;
     use crate::operator::examples::{well, with_dead};
+
+    /// Regression test: a node was "safe to stop" that the travellers of such a gateway depended on.
+    #[test]
+    fn a_gateway_hides_what_its_travellers_need_if_only_this_browser_has_lost_it() {
+        let hides_needs = |(lost, state): (&str, &str)| {
+            let known = GatewayTrouble { lost: vec![lost.into()], ..GatewayTrouble::default() };
+            let answer = json!({ "gateways": [{ "origin": "b", "state": state }] });
+            trouble_after(known, &answer, &BTreeMap::new()).hides_needs()
+        };
+        assert_eq!([("b", "up"), ("b", "lost"), ("a", "up")].map(hides_needs), [true, false, false]);
+    }
 
     #[test]
     fn the_trouble_of_a_gateway_ends_with_a_report_and_not_with_a_request_that_fails() {

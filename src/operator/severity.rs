@@ -47,7 +47,8 @@ impl Severity {
         });
         let is_in_doubt =
             status.may_have_cut() || status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
-        let fragile = (status.stops_recur || !status.bottleneck().is_empty()).then_some(Self::Degraded);
+        let fragile =
+            (status.stops_recur || status.has_unserved || !status.bottleneck().is_empty()).then_some(Self::Degraded);
         problems
             .chain(nodes)
             .chain(fragile)

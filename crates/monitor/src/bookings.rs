@@ -28,7 +28,7 @@ pub use attempt::{Attempt, Outcome};
 use doubt::Doubt;
 pub(crate) use excuses::has_other_problem;
 use excuses::{
-    Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_lost, is_stop, nodes_to_try,
+    Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_lost, is_sent_on, is_stop, nodes_to_try,
     reports_quorum,
 };
 use outage::Outage;
@@ -66,7 +66,7 @@ pub struct Experience {
     pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
-    /// No node has served the last travellers. That need not be enough for `failures`.
+    /// No node has served the last travellers, but that is not enough for `failures`.
     pub has_unserved: bool,
     /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
@@ -193,6 +193,7 @@ impl Ledger {
             ReadOutcome::Failed | ReadOutcome::Unanswered if is_telling => self.reads.fail(node, read, now),
             _ => {}
         }
+
         if read.outcome.is_failure() {
             self.outcomes.note_failure(Errand::Before(read.kind), node, read.began);
             if is_telling && !is_lost(node, status) {
@@ -344,6 +345,7 @@ impl Ledger {
         let found = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
         let failing = self.shutout.failing().chain(self.streak.last().map(|at| (FailsAt::Booking, at)));
         let failures = self.outage.follow(found, failing, succeeded_at, now);
+        let is_in_doubt = self.doubt.review(&self.outcomes, succeeded_at, now) || self.streak.leaves_doubt();
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
         Experience {
@@ -353,7 +355,7 @@ impl Ledger {
             succeeded_here_at,
             is_success_outdated,
             lost_at,
-            has_unserved: self.doubt.review(&self.outcomes, succeeded_at, now) || self.streak.is_inconclusive(),
+            has_unserved: is_in_doubt && failures.is_none(),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
@@ -370,7 +372,7 @@ impl Ledger {
     fn excuse(&mut self, status: &Status, now: Timestamp) {
         if status.is_stopped() {
             self.streak.excuse();
-            self.doubt = Doubt::default();
+            self.doubt.excuse();
         }
         if status.leader != self.leader.0 {
             self.leader = (status.leader, now);
@@ -410,8 +412,7 @@ impl Ledger {
         if status.bookings == Bookings::No {
             self.lost_at = Some(now);
         }
-        // One that a follower has merely sent on to the leader has not failed.
-        if attempt.outcome != Outcome::Unavailable || status.leading() == Some(node) {
+        if !is_sent_on(attempt.outcome, node, status) {
             self.outcomes.note_failure(Errand::Booking, node, attempt.began);
         }
 

@@ -275,7 +275,7 @@ impl<'a> Diagnosis<'a> {
         let evidence = &self.nodes[node];
 
         // A request that has timed out does not show that the node is quick again.
-        if evidence.has_ceased_to_serve() && is_slow_at_gateways != Some(false) {
+        if evidence.has_ceased_to_serve() && !evidence.has_erred() && is_slow_at_gateways != Some(false) {
             return Finding::Unknown;
         }
 

@@ -7,6 +7,7 @@ use failover::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER, TELLING_ATTEMPTS};
+use crate::{Attempt, Outcome};
 
 /// What a traveller has to load in order to book, in this order. A node may serve the one and fail the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -100,6 +101,14 @@ pub struct ReadAttempt {
     pub order: u64,
     pub began: Timestamp,
     pub outcome: ReadOutcome,
+}
+
+impl ReadAttempt {
+    /// Returns it as a streak counts it. Behind a proxy, travellers who have not signed in cannot be told apart.
+    pub(crate) fn as_failed_attempt(self) -> Attempt {
+        let outcome = if self.outcome == ReadOutcome::Unanswered { Outcome::Unanswered } else { Outcome::Failed };
+        Attempt { booking: None, caller: None, order: self.order, began: self.began, outcome }
+    }
 }
 
 /// The reads that each node has failed since it last served one of their kind.

@@ -91,11 +91,10 @@ impl Streak {
         self.is_long
     }
 
-    /// Returns whether they are too few for a problem, and yet more than one traveller's mistakes. Timeouts are no mistake, but for
+    /// Returns whether they are more than one traveller's mistakes, even if too few for a problem. Timeouts are no mistake, but for
     /// one traveller they may come from a seat that is locked.
-    pub fn is_inconclusive(&self) -> bool {
-        let are_of_several = self.sole_caller.is_none() && self.lasted() >= FAILING_FOR;
-        !self.is_long && (are_of_several || self.unanswered >= TELLING_ATTEMPTS)
+    pub fn leaves_doubt(&self) -> bool {
+        (self.sole_caller.is_none() && self.lasted() >= FAILING_FOR) || self.unanswered >= TELLING_ATTEMPTS
     }
 
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {

@@ -26,6 +26,8 @@ const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
 /// So many attempts, and so many reads, at a node are a sufficient sample for one review. Further attempts are only counted, which
 /// limits what the watching costs a gateway under load.
 const MOST_KEPT: usize = 256;
+/// A backend without tokens takes the user from this header.
+const USER_HEADER: &str = "x-user-id";
 
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
@@ -116,7 +118,9 @@ impl Attempt {
 impl Identity {
     fn of(head: &Parts, call: &str, body: &[u8], client: IpAddr) -> Self {
         let token = head.headers.get(AUTHORIZATION).map(HeaderValue::as_bytes);
-        let caller = caller(head, client);
+        // A traveller signs in before booking, so all who have not count as one.
+        let has_signed_in = token.is_some() || head.headers.contains_key(USER_HEADER);
+        let caller = if has_signed_in { caller(head, client) } else { 0 };
         let order = HASHER.hash_one((caller, body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
         let booking = head
@@ -179,9 +183,9 @@ fn is_blocked(status: StatusCode, media_type: &str) -> bool {
     status == StatusCode::TOO_MANY_REQUESTS || is_plain_refusal || headers::is_web_page(media_type)
 }
 
-/// Identifies a traveller. A backend without tokens takes the user from a header.
+/// Identifies a traveller.
 fn caller(head: &Parts, client: IpAddr) -> u64 {
-    HASHER.hash_one((client, head.headers.get(AUTHORIZATION), head.headers.get("x-user-id")))
+    HASHER.hash_one((client, head.headers.get(AUTHORIZATION), head.headers.get(USER_HEADER)))
 }
 
 /// Returns a number that is the same at every gateway. It is published, and hides its parts as long as the token or the
@@ -385,6 +389,14 @@ mod tests {
         assert_eq!(caller(b"2", [10, 0, 0, 1], "a"), first);
         assert_ne!(caller(b"1", [10, 0, 0, 2], "a"), first);
         assert_ne!(caller(b"1", [10, 0, 0, 1], "b"), first);
+    }
+
+    /// Regression test: "Bookings are failing", because a firewall blocked the junk of a robot at five addresses.
+    #[test]
+    fn callers_who_name_no_user_are_one() {
+        let caller =
+            |address: [u8; 4]| Identity::of(&head(Method::POST, None), "/reservations/", b"", address.into()).caller;
+        assert_eq!(caller([10, 0, 0, 1]), caller([10, 0, 0, 2]));
     }
 
     #[test]

@@ -27,6 +27,8 @@ pub(super) struct Evidence {
     pub is_last_resort: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
+    /// A gateway runs whose record this browser cannot load.
+    pub are_needs_hidden: bool,
     pub answers: bool,
     /// It does not refuse connections either, so it may be frozen.
     pub is_silent: bool,
@@ -70,6 +72,7 @@ impl Evidence {
             (true, true, true) if self.are_bookings_in_doubt => {
                 status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
             }
+            (true, true, true) if self.are_needs_hidden => status(Progress::Leaving, text.leaving, text.why_hidden),
             (true, true, answers) if self.may_be_forgotten => {
                 status(Progress::Ready, if answers { text.ready } else { absent }, text.why_forgotten)
             }
@@ -133,6 +136,7 @@ mod tests {
             (leaving, text.leaving, problems().why_leaving),
             (Evidence { answers: false, ..leaving }, text.stopped, ""),
             (Evidence { are_bookings_in_doubt: true, ..ready }, text.leaving, problems().why_unconfirmed),
+            (Evidence { are_needs_hidden: true, ..ready }, text.leaving, text.why_hidden),
             (by_file, text.leaving, text.why_waits),
             (Evidence { is_known_to_all: true, ..by_file }, text.ready, text.why_election),
             (Evidence { may_be_forgotten: true, ..ready }, text.ready, text.why_forgotten),

@@ -89,6 +89,7 @@ impl ServiceControls {
             can_be_spared: self.spare_without(index).is_some(),
             is_last_resort: self.operator.status().is_last_resort(index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
+            are_needs_hidden: self.operator.gateways().hides_needs(),
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),
             runs_unreached: node.contact == Contact::Lost && !node.is_gone(),

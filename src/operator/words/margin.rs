@@ -12,7 +12,7 @@ pub fn margin(status: &Status) -> Option<String> {
     match status.bookings {
         Bookings::No => return None,
         Bookings::Unknown if status.has_unserved => {
-            return Some(with_needed(&format!("{} {}", problems().unconfirmed, problems().unserved), status));
+            return Some(with_needed(&format!("{} {}", problems().unconfirmed, problems().unserved_advice), status));
         }
         Bookings::Unknown if status.reports_quorum || status.is_intercepted => {
             return Some(with_needed(problems().unconfirmed, status));

@@ -165,6 +165,9 @@ fn statements(status: &Status) -> Vec<String> {
     if status.stops_recur && status.bookings != Bookings::No {
         sentences.push(problems().stops_recur.to_owned());
     }
+    if status.has_unserved && status.bookings != Bookings::No {
+        sentences.push(problems().unserved.to_owned());
+    }
     let bottleneck = status.bottleneck();
     if !bottleneck.is_empty() {
         sentences.push(problems().bottleneck.fill([&with_article(&bottleneck)]));

@@ -6,39 +6,38 @@ use std::collections::BTreeMap;
 use failover::Timestamp;
 
 use super::outcomes::{Errand, Outcomes};
-use crate::policy::{FAILING_FOR, STABLE_AFTER};
+use crate::Attempt;
+use crate::policy::{ANSWERS_WITHIN, STABLE_AFTER};
 use crate::reads::{ReadAttempt, Step};
+use crate::streak::Streak;
 
 /// The reads of each step that have failed here since one was served anywhere.
 #[derive(Debug, Default)]
-pub struct Doubt(BTreeMap<Step, Letdowns>);
-
-#[derive(Debug)]
-struct Letdowns {
-    /// When the first and the last have begun.
-    first: Timestamp,
-    last: Timestamp,
-    /// The order of all of them, while they may be one traveller's mistake.
-    sole_order: Option<u64>,
-}
+pub struct Doubt(BTreeMap<Step, Streak>);
 
 impl Doubt {
     pub fn fail(&mut self, read: ReadAttempt) {
-        let new = Letdowns { first: read.began, last: read.began, sole_order: Some(read.order) };
-        let letdowns = self.0.entry(read.kind).or_insert(new);
-        letdowns.last = letdowns.last.max(read.began);
-        letdowns.sole_order.take_if(|order| *order != read.order);
+        let attempt = Attempt { caller: Some(read.order), ..read.as_failed_attempt() };
+        self.0.entry(read.kind).or_default().fail(attempt, read.began);
     }
 
-    /// Returns whether travellers are turned away for longer than an election takes. Those who have got past that step before may
-    /// still book, so it does not count while a booking has `succeeded_at` about the same time.
+    /// Forgets the reads that have turned out to be the first of a stop. A doubt from before stays, because its cause may outlast that.
+    pub fn excuse(&mut self) {
+        self.0.retain(|_, streak| streak.leaves_doubt());
+    }
+
+    /// Returns whether there is any. Those who have got past a step before may still book, so a booking that has `succeeded_at`
+    /// this time ends it too.
     pub fn review(&mut self, outcomes: &Outcomes, succeeded_at: Option<Timestamp>, now: Timestamp) -> bool {
-        self.0.retain(|step, letdowns| {
-            outcomes.served_at(Errand::Before(*step)) < Some(letdowns.first) && now.since(letdowns.last) < STABLE_AFTER
+        self.0.retain(|step, streak| {
+            // While a page waits for the node that serves it in the end, it may ask others in vain.
+            let served_at = outcomes.served_at(Errand::Before(*step)).map(|began| began + ANSWERS_WITHIN);
+            if let Some(at) = served_at.max(succeeded_at) {
+                streak.succeed(at);
+            }
+            streak.review(0, now);
+            streak.last().is_some_and(|at| now.since(at) < STABLE_AFTER)
         });
-        self.0.values().any(|letdowns| {
-            let since = succeeded_at.map_or(letdowns.first, |at| at.max(letdowns.first));
-            letdowns.sole_order.is_none() && letdowns.last.since(since) >= FAILING_FOR
-        })
+        self.0.values().any(Streak::leaves_doubt)
     }
 }

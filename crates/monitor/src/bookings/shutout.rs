@@ -7,7 +7,7 @@ use failover::Timestamp;
 use super::outcomes::{Errand, Outcomes};
 use crate::policy::{READS_FAIL_FOR, STABLE_AFTER};
 use crate::streak::Streak;
-use crate::{Attempt, Attempts, ByRead, FailsAt, Failures, Outcome, Read, ReadAttempt, ReadOutcome};
+use crate::{Attempts, ByRead, FailsAt, Failures, Read, ReadAttempt, ReadOutcome};
 
 #[derive(Debug, Default)]
 pub struct Shutout {
@@ -66,8 +66,7 @@ impl Shutout {
         }
 
         kind.failed = kind.failed.saturating_add(1);
-        let outcome = if read.outcome == ReadOutcome::Unanswered { Outcome::Unanswered } else { Outcome::Failed };
-        let attempt = Attempt { booking: None, caller: None, order: read.order, began: read.began, outcome };
+        let attempt = read.as_failed_attempt();
         let Some(to_try) = &self.to_try else { return kind.in_stop.fail(attempt, now) };
 
         if to_try.contains(&node) {

@@ -374,3 +374,14 @@ fn a_cut_that_was_mended_while_the_page_was_hidden_ends_with_the_first_reports()
         assert_eq!(summary(&page).2, problems);
     }
 }
+
+/// Regression test: it stayed "slow" for as long as it failed requests, which it did at once.
+#[test]
+fn a_slow_node_that_begins_to_answer_with_prompt_errors_is_no_longer_slow() {
+    let mut page = crate::rules::after(30, &[(2, Late)]);
+    assert!(page.status().problem(Key::Slow(2)).is_some());
+
+    page.cluster.defects = vec![(2, Erring)];
+    page.pass(25);
+    assert!(page.status().problem(Key::Slow(2)).is_none() && page.status().problem(Key::FailingCalls(2)).is_some());
+}

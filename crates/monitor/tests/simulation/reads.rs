@@ -334,3 +334,22 @@ fn one_client_that_is_refused_or_travellers_who_are_served_at_the_second_node_le
         }
     }
 }
+
+/// Regression test: "Bookings have resumed" after a restart of all nodes that had cured nothing.
+#[test]
+fn a_doubt_from_before_a_stop_outlasts_it_and_the_failures_that_begin_it_do_not() {
+    let (well, stopped) = (after(0, &[]), after(30, &[(1, Killed), (2, Killed)]));
+    for (first, is_in_doubt) in [(1, true), (8, false)] {
+        let mut ledger = Ledger::default();
+        let mut refuse_and_follow = |at, status| {
+            let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Refused);
+            ledger.count_read(0, ReadAttempt { kind, order: at, began: second(at), outcome }, status, second(at));
+            ledger.count(&[], status, second(at));
+        };
+        (first..10).for_each(|at| refuse_and_follow(at, well.status()));
+        (10..30).for_each(|at| refuse_and_follow(at, stopped.status()));
+
+        ledger.count(&[], well.status(), second(30));
+        assert_eq!(ledger.review(second(30)).has_unserved, is_in_doubt);
+    }
+}

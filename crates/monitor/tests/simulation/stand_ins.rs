@@ -49,6 +49,15 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
     }
 }
 
+/// Regression test: the only node that forwarded bookings to the leader was "safe to stop".
+#[test]
+fn a_follower_that_sends_a_booking_on_has_failed_it_if_the_gateway_does_not_reach_the_leader() {
+    let page = after(30, &[(0, Defect::Hidden)]);
+    let mut ledger = Ledger::default();
+    blamed_after(&mut ledger, &page, (1, 1), &[(1, Outcome::Unavailable), (2, Outcome::Succeeded)]);
+    assert_eq!(needed(&mut ledger, 2), [2]);
+}
+
 #[test]
 fn a_node_that_finds_a_seat_taken_after_another_has_failed_is_needed_too() {
     let mut ledger = Ledger::default();

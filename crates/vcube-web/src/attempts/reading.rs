@@ -112,6 +112,9 @@ impl Reading {
             200..300 | 304 => Some(ReadOutcome::Served),
             300..400 | 501 | 503 => Some(ReadOutcome::Refused),
             400..500 if is_blocked(status, media_type) => Some(ReadOutcome::Refused),
+            // A session ends, and a password may be wrong. But a page asks for a list in only one way.
+            400 | 402..500 if self.kind != Step::SignIn => Some(ReadOutcome::Refused),
+            404 | 405 => Some(ReadOutcome::Refused),
             500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
@@ -229,7 +232,8 @@ mod tests {
         };
         assert!(read("/7").is_none());
 
-        let answers = [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 404), ("", 503), ("", 501), ("", 520)];
+        let answers =
+            [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 401), ("", 404), ("", 503), ("", 501), ("", 520)];
         for (rest, status) in answers {
             read(rest).unwrap().hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
         }
@@ -243,6 +247,7 @@ mod tests {
         let expected = [
             (Step::Load(Read::Departures), ReadOutcome::Served),
             (Step::Load(Read::Seats), ReadOutcome::Failed),
+            (Step::Load(Read::Departures), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Failed),

@@ -268,3 +268,13 @@ fn the_nodes_that_a_gateway_depends_on_are_named_and_not_to_be_stopped() {
     assert_eq!(title, "Bookings continue. A gateway can count only on node 2.");
     assert!(explanation.ends_with("Do not stop node 2."), "{explanation}");
 }
+
+#[test]
+fn travellers_whom_no_node_has_served_are_the_title() {
+    let mut status = well(3);
+    (status.bookings, status.has_unserved) = (Bookings::Unknown, true);
+
+    let [title, _, explanation, _] = told(&status);
+    assert_eq!(title, "No node has served the last travellers.");
+    assert_eq!(explanation, "Bookings cannot be confirmed. Sign in anew and make a booking to see the error.");
+}
