@@ -11,7 +11,7 @@ texts! {
         last_hour: Template<1> = t("{0} dans la dernière heure"), t("{0} in the last hour");
         now = "maintenant", "now";
         /// Values: the number of active reservations, of free seats, and of all seats.
-        seats_taken: Template<3> = t("{0} actives · {1} places libres sur {2}"), t("{0} active · {1} of {2} seats free");
+        seats_taken: Template<3> = t("Actives\u{a0}: {0} · places libres\u{a0}: {1} sur {2}"), t("{0} active · {1} of {2} seats free");
         to_bookings = "toutes les réservations →", "all bookings →";
         figures = "Chiffres clés", "Key figures";
         users = "Utilisateurs", "Users";
