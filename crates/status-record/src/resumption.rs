@@ -2,10 +2,10 @@
 //! those that only travellers meet with, that come and go, or that a dead node hides.
 
 use failover::{Duration, Timestamp};
-use monitor::{FAILING_IS_FORGOTTEN_AFTER, Failing, Ledger, Monitor, Needs};
+use monitor::{ByRead, FAILING_IS_FORGOTTEN_AFTER, Failing, Ledger, Monitor, Needs};
 
 use crate::cause::{failing_named, read_named};
-use crate::{Entry, Incident, Kind, Recorder};
+use crate::{Entry, Incident, Kind, Recorder, Timeline};
 
 /// After a longer pause, no entry is continued.
 pub const RESUMED_WITHIN_MS: u64 = 60_000;
@@ -57,17 +57,18 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     (monitor, ledger)
 }
 
-/// Returns the recorder for a run with these `keys`. Of the entries that were `open` a moment ago, it continues those about a node or a
-/// link that is missing. The new run sees at once that one is back, but needs seconds to confirm that it is not, and a dead node or a
-/// stop may hide a cut for longer.
+/// Returns the recorder for a run with these `keys`. It continues the entries that were `open` a moment ago, because the new run needs
+/// seconds to confirm a problem again, and a dead node or a stop may hide a cut for longer. A stop is left to the checks, which show
+/// it at once, and a mistake in the list may just have been corrected.
 pub fn resume_recorder(open: &[Entry], keys: &[String], began_ms: u64) -> Recorder {
     let continued = |entry: &Entry| {
         entry.kind.problem(&entry.nodes)?;
         let subject = entry.nodes.iter().map(|node| keys.get(*node).cloned()).collect::<Option<_>>()?;
         let (cause, is_refuted, is_probed) = (entry.cause.clone(), entry.refuted, entry.probed);
-        Some(Incident { cause, is_refuted, is_probed, ..Incident::new(entry.kind, subject, began_ms) })
+        let timeline = entry.kind.has_timeline().then(Timeline::default);
+        let reads = entry.kind.has_timeline().then(ByRead::default);
+        Some(Incident { cause, is_refuted, is_probed, timeline, reads, ..Incident::new(entry.kind, subject, began_ms) })
     };
-    let is_missing =
-        |entry: &&Entry| matches!(entry.kind, Kind::Down | Kind::Unreachable | Kind::CutOff | Kind::LinkCut);
-    Recorder::new(began_ms).continuing(open.iter().filter(is_missing).filter_map(continued))
+    let may_go_on = |entry: &&Entry| !matches!(entry.kind, Kind::Stopped | Kind::Misconfigured | Kind::UnlistedDown);
+    Recorder::new(began_ms).continuing(open.iter().filter(may_go_on).filter_map(continued))
 }

@@ -69,9 +69,9 @@ fn an_incident_that_another_observer_has_left_open_goes_on_or_has_ended_unseen()
 }
 
 /// Regression test: a link that stayed cut was listed as over, because its gateway had restarted while one end was dead. So was a
-/// dead node, for the seconds after a reload.
+/// dead node, for the seconds after a reload, and so were failing bookings.
 #[test]
-fn a_new_run_continues_the_nodes_and_links_that_were_missing_unless_they_have_left_the_list() {
+fn a_new_run_continues_what_it_needs_time_to_find_again_unless_its_nodes_have_left_the_list() {
     let entry = |kind, nodes: &[usize]| Entry { kind, nodes: nodes.to_vec(), ..Entry::default() };
     let open = [
         entry(Kind::LinkCut, &[0, 1]),
@@ -80,12 +80,20 @@ fn a_new_run_continues_the_nodes_and_links_that_were_missing_unless_they_have_le
         entry(Kind::Down, &[1]),
         entry(Kind::Down, &[]),
         entry(Kind::FailingCalls, &[0]),
+        entry(Kind::FailingBookings, &[]),
+        entry(Kind::Misconfigured, &[0]),
         entry(Kind::Stopped, &[1]),
     ];
 
     let recorder = status_record::resume_recorder(&open, &["a", "b", "c"].map(str::to_owned), 7_000);
     let continued: Vec<_> = recorder.open().map(|one| (one.kind, one.subject.join(" "), one.began)).collect();
-    let expected = [(Kind::Down, "b"), (Kind::CutOff, "c"), (Kind::LinkCut, "a b")];
+    let expected = [
+        (Kind::FailingBookings, ""),
+        (Kind::Down, "b"),
+        (Kind::CutOff, "c"),
+        (Kind::FailingCalls, "a"),
+        (Kind::LinkCut, "a b"),
+    ];
     assert_eq!(continued, expected.map(|(kind, subject)| (kind, subject.to_owned(), 7_000)));
 }
 
