@@ -1305,6 +1305,11 @@ components:
         term: { $ref: "#/components/schemas/Count" }
         leaderId: { $ref: "#/components/schemas/OptionalId" }
         quorum: { $ref: "#/components/schemas/Flag" }
+        forwardsWrites:
+          $ref: "#/components/schemas/Flag"
+          description: >-
+            Whether this node passes writes on to the leader while it follows. Unless that is true, operators are told to keep the
+            leader while a node may be elected that travellers cannot book at.
         peers: { type: array, items: { $ref: "#/components/schemas/PeerView" } }
         tests: { type: [array, "null"], items: { $ref: "#/components/schemas/Id" }, description: The nodes that this one tests itself. }
         interval:

@@ -39,6 +39,9 @@ texts! {
         why_last_resort =
             "des voyageurs peuvent en dépendre\u{a0}; reconnectez-vous et réservez pour voir si un autre nœud les sert",
             "travellers may depend on it; sign in anew and book to see whether another node serves them";
+        why_leader =
+            "les voyageurs ne pourront peut-être pas réserver auprès du prochain leader",
+            "travellers may be unable to book at the next leader";
         why_hidden =
             "cette page ne voit pas une passerelle, dont les voyageurs peuvent en dépendre",
             "this page cannot see one gateway, whose travellers may depend on it";
@@ -81,6 +84,10 @@ texts! {
         refused: Template<1> =
             t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
             t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First repair the other nodes and their links, or return them to service.");
+        relied_on =
+            "Les voyageurs d’une passerelle n’ont peut-être aucun autre nœud.",
+            "The travellers of a gateway may have no other node.";
+        repair_others = "Rétablissez d’abord les autres nœuds et l’accès à ceux-ci.", "First repair the other nodes, and the way to them.";
         complete_list = "Complétez d’abord la liste des nœuds.", "First complete the list of nodes.";
         /// Value: the nodes with the article that French requires.
         missing: Template<1> = t("On ne peut pas compter sur {0}."), t("{0} cannot be counted on.");

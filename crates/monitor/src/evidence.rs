@@ -377,6 +377,11 @@ impl Evidence {
         self.replied_at.max(self.facts()?.reported_at)
     }
 
+    /// Returns when a check or a request for its report last ended, in whatever way.
+    pub fn asked_at(&self) -> Option<Timestamp> {
+        self.replied_at.max(self.missed_at).max(self.facts?.check.map(|check| check.at))
+    }
+
     pub fn has_ever_served(&self) -> bool {
         self.has_ever_served
     }

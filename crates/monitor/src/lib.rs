@@ -8,7 +8,7 @@
 //! | module | decides |
 //! |---|---|
 //! | `schedule`, `pace` | what a page asks, and when |
-//! | `lookout` | since when the observer itself can see |
+//! | `lookout` | since when the observer itself can see, and whether it has been looking |
 //! | `report` | what a node's report says |
 //! | `identity` | which node it means |
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |

@@ -3,7 +3,7 @@
 use failover::{Duration, Timestamp};
 
 use crate::Sight;
-use crate::policy::{FIRST_LOOK, OPENS_WITHIN, RECONNECTS_WITHIN, SHORTEST_SLEEP, THROTTLED_FOR};
+use crate::policy::{FIRST_LOOK, LOOKS_EVERY, OPENS_WITHIN, RECONNECTS_WITHIN, SHORTEST_SLEEP, THROTTLED_FOR};
 
 #[derive(Debug)]
 pub struct Lookout {
@@ -14,6 +14,10 @@ pub struct Lookout {
     pub sighted: Timestamp,
     /// When it last told the monitor anything.
     pub now: Timestamp,
+    /// When a request to any node last ended.
+    looked_at: Timestamp,
+    /// When it has last been too long without one.
+    away_at: Option<Timestamp>,
     reconnects_until: Timestamp,
     /// Until then, the device's own network explains that nothing is reached.
     device_is_back_at: Timestamp,
@@ -28,6 +32,8 @@ impl Lookout {
             is_visible: false,
             sighted: now,
             now,
+            looked_at: now,
+            away_at: None,
             reconnects_until: now,
             device_is_back_at: now,
             calendar_lead: None,
@@ -45,6 +51,19 @@ impl Lookout {
     pub fn read_calendar(&mut self, ms: u64) -> bool {
         let lead = Timestamp::from_millis(ms).since(self.now);
         self.calendar_lead.replace(lead).is_some_and(|before| lead >= before + SHORTEST_SLEEP)
+    }
+
+    /// Takes the time at which a request to any node last ended.
+    pub fn look(&mut self, at: Option<Timestamp>) {
+        if self.now.since(self.looked_at) > LOOKS_EVERY {
+            self.away_at = Some(self.now);
+        }
+        self.looked_at = self.looked_at.max(at.unwrap_or_default());
+    }
+
+    /// Returns whether what it finds now may have begun long ago, because it asks so rarely.
+    pub fn has_looked_away(&self) -> bool {
+        self.away_at.is_some_and(|at| self.now.since(at) < OPENS_WITHIN)
     }
 
     /// Records that the observer reaches nothing at this moment.

@@ -207,6 +207,12 @@ impl Monitor {
         let is_back = diagnosis.any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
+        // The gateways' records have the beginning of what a page finds late.
+        self.lookout.look(self.evidence.iter().filter_map(Evidence::asked_at).max());
+        if self.lookout.has_looked_away() && self.tracks.by_gateways.is_none() {
+            self.tracks.of_cluster_mut().for_each(|track| track.doubt_beginning(now));
+        }
+
         self.confirmation.review(&mut self.tracks, &diagnosis, &self.lookout);
         self.status = self.summarise(&diagnosis, judgement, now);
     }
@@ -277,6 +283,7 @@ impl Monitor {
             is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
+            forwards_writes: self.evidence.iter().filter_map(Evidence::report).any(|report| report.forwards_writes),
             is_outsider: diagnosis.is_outsider(),
             is_intercepted: diagnosis.is_intercepted,
             is_way_at_fault: stop.is_way_at_fault,

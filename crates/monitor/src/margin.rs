@@ -12,6 +12,8 @@ pub enum Remainder {
     NoMajority,
     /// The majority remains, but travellers fall back on this node.
     TravellersUnserved,
+    /// The majority remains, but it may elect a leader that travellers cannot book at.
+    UnfitSuccessor,
     /// The node does not count towards the majority now, so stopping it has no effect.
     Unchanged,
 }
@@ -49,7 +51,13 @@ impl Status {
         Some(match self.without(node) {
             Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
             Some(left) => Remainder::Majority(left),
-            None if self.tolerance(&self.addresses_of(node)).is_some() => Remainder::TravellersUnserved,
+            None if self.tolerance(&self.addresses_of(node)).is_some() => {
+                if self.leader_to_keep() == Some(node) {
+                    Remainder::UnfitSuccessor
+                } else {
+                    Remainder::TravellersUnserved
+                }
+            }
             // A node that is merely silent may still vote.
             None if self.problem(Key::CutOff(node)).is_some() => Remainder::Unchanged,
             None => Remainder::NoMajority,
@@ -65,6 +73,7 @@ impl Status {
         let pairs = self.problems.iter().filter_map(pair).chain(self.unsound_links());
         let mut special: BTreeSet<usize> = pairs.flat_map(|(one, other)| [one, other]).collect();
         special.extend(self.relied_on.iter().flatten());
+        special.extend(self.leader_to_keep());
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = [None; 2];
@@ -105,10 +114,28 @@ impl Status {
         nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
     }
 
+    /// Returns the leader, if bookings may stop when another node is elected. Unless followers pass bookings on, travellers have to be
+    /// served by the leader itself, and Raft may elect any node that votes.
+    pub fn leader_to_keep(&self) -> Option<usize> {
+        let leader = self.leading().filter(|_| !self.forwards_writes)?;
+        let is_unfit = |index: usize| {
+            let node = &self.nodes[index];
+            let fails_travellers =
+                |problem: &Problem| matches!(problem.key, Key::Absent(_) | Key::FailingCalls(_) | Key::Unstable(_));
+            node.problems.iter().chain(&node.excused).any(fails_travellers)
+                || self.needs.groups.iter().any(|usable| !usable.contains(&index))
+        };
+
+        let mut electable = (0..self.nodes.len()).filter(|node| self.nodes[*node].votes);
+        let may_elect_unfit = self.unlisted_in_doubt() > 0 || electable.any(is_unfit);
+        (may_elect_unfit && !is_unfit(leader)).then_some(leader)
+    }
+
     /// Whatever the majority, one node of each group that travellers rely on has to remain.
     fn spares(&self, stopped: &[usize]) -> Option<usize> {
         let mut spares = self.tolerance(stopped)?;
-        for group in &self.relied_on {
+        let leader = self.leader_to_keep().map(|leader| BTreeSet::from([leader]));
+        for group in self.relied_on.iter().chain(&leader) {
             let remaining = group.iter().filter(|node| !stopped.contains(node)).count();
             spares = spares.min(remaining.checked_sub(1)?);
         }

@@ -139,6 +139,8 @@ pub struct PeerReport {
     pub misses_unlisted_leader: bool,
     /// Whether it is in contact with a majority.
     pub quorum: Option<bool>,
+    /// It says that it passes bookings on to the leader.
+    pub forwards_writes: bool,
     /// The number of nodes in the cluster, listed or not.
     pub size: usize,
     /// The peers that are not known to be in the list.

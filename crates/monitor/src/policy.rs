@@ -42,6 +42,9 @@ pub const RECONNECTS_WITHIN: Duration = secs(5);
 pub const OPENS_WITHIN: Duration = secs(10);
 /// An observer was asleep if it has been silent for this time, or its calendar clock has gained this much on the steady one.
 pub const SHORTEST_SLEEP: Duration = secs(10);
+/// An observer that has asked no node for longer than this has not seen the beginning of what it then finds. By default, a page asks
+/// every 10 s, and waits for 5 s.
+pub const LOOKS_EVERY: Duration = secs(15);
 /// A page that is not visible runs its timers once a minute, and so may be silent for this time.
 pub const THROTTLED_FOR: Duration = secs(90);
 

@@ -401,6 +401,13 @@ impl Track {
         }
     }
 
+    /// Takes the beginning of a problem that was found just `now` for unseen.
+    pub fn doubt_beginning(&mut self, now: Timestamp) {
+        if let Some(problem) = self.found.as_mut().filter(|_| self.found_at == now) {
+            problem.is_exact = false;
+        }
+    }
+
     /// Moves the beginning of a problem to this moment.
     pub fn postpone(&mut self, now: Timestamp) {
         if let Some(problem) = &mut self.found {

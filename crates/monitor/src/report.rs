@@ -16,6 +16,8 @@ pub struct View {
     pub term: Option<u64>,
     pub leader: Option<String>,
     pub quorum: Option<bool>,
+    /// Its author passes writes on while it follows.
+    pub forwards_writes: bool,
     /// The time between two tests.
     pub interval_ms: Option<u64>,
     pub peers: Vec<Peer>,
@@ -59,7 +61,8 @@ impl View {
             id,
             term: number(&body["term"]),
             leader: text(&body["leaderId"]),
-            quorum: body["quorum"].as_bool().or_else(|| body["quorum"].as_str()?.parse().ok()),
+            quorum: flag(&body["quorum"]),
+            forwards_writes: flag(&body["forwardsWrites"]) == Some(true),
             interval_ms: number(&body["interval"]),
             peers,
             tests: items(&body["tests"]).filter_map(text).collect(),
@@ -97,6 +100,7 @@ impl View {
             leader,
             misses_unlisted_leader,
             quorum: self.quorum,
+            forwards_writes: self.forwards_writes,
             size,
             strangers,
             tests,
@@ -163,6 +167,10 @@ fn items(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
+fn flag(value: &Value) -> Option<bool> {
+    value.as_bool().or_else(|| value.as_str()?.parse().ok())
+}
+
 fn decimal(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.parse().ok()).filter(|number| number.is_finite())
 }
@@ -202,6 +210,12 @@ mod tests {
         let report = read(&json!({ "term": "4", "leaderId": 7, "quorum": "true", "peers": peers })).unwrap();
         assert_eq!((report.term, report.leader, report.quorum), (Some(4), Some(1), Some(true)));
         assert_eq!(report.tests[0].at, Timestamp::from_millis(59_750));
+    }
+
+    #[test]
+    fn a_node_is_taken_to_forward_writes_only_if_it_says_so() {
+        let forwards = |said: Value| read(&json!({ "peers": [], "forwardsWrites": said })).unwrap().forwards_writes;
+        assert_eq!([json!(true), json!("true"), json!(false), json!(null)].map(forwards), [true, true, false, false]);
     }
 
     #[test]

@@ -25,6 +25,8 @@ pub(super) struct Evidence {
     pub can_be_spared: bool,
     /// It still serves travellers whom no other node does.
     pub is_last_resort: bool,
+    /// It leads, and travellers may be unable to use the node that is elected next.
+    pub has_to_lead: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
     /// A gateway runs whose record this browser cannot load.
@@ -50,7 +52,11 @@ impl Evidence {
     /// Returns `None` for a node that is in service. "Safe to stop" needs the word of both the cluster and this browser.
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
-        let why_needed = if self.is_last_resort { text.why_last_resort } else { text.why_needed };
+        let why_needed = match (self.is_last_resort, self.has_to_lead) {
+            (true, _) => text.why_last_resort,
+            (false, true) => text.why_leader,
+            (false, false) => text.why_needed,
+        };
         // A node that is cut off does not know of its return.
         let is_out = self.own == Some(Maintenance::OutOfService) && self.said != Some(Progress::Returning);
         let status =
@@ -144,6 +150,7 @@ mod tests {
             (Evidence { said: Some(Progress::Returning), answers: false, ..ready }, text.returning, text.why_awaited),
             (needed, text.needed, text.why_needed),
             (Evidence { is_last_resort: true, ..needed }, text.needed, text.why_last_resort),
+            (Evidence { has_to_lead: true, ..needed }, text.needed, text.why_leader),
             (Evidence { answers: false, ..needed }, text.stopped, text.why_needed),
         ];
         for (evidence, words, why) in cases {

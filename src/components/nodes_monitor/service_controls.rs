@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Contact, NodeStatus};
+use monitor::{Contact, NodeStatus, Remainder};
 
 use super::service::{Evidence, FORGOTTEN_AFTER, Status};
 use crate::api_service::endpoints::maintenance::MAX_REASON_CHARS;
@@ -19,6 +19,7 @@ use crate::data::{Failure, Mutation};
 use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
+use crate::i18n::problems::problems;
 use crate::operator::Operator;
 use crate::operator::words::margin::doubt_about_unlisted;
 use crate::operator::words::with_article;
@@ -88,6 +89,7 @@ impl ServiceControls {
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
             is_last_resort: self.operator.status().is_last_resort(index),
+            has_to_lead: self.operator.status().leader_to_keep() == Some(index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             are_needs_hidden: self.operator.gateways().hides_needs(),
             answers: node.contact != Contact::Lost,
@@ -125,8 +127,12 @@ impl ServiceControls {
         others.retain(|other| *other != index);
         let missing = (!others.is_empty()).then(|| text.missing.sentence([&with_article(&others)]));
         let doubt = doubt_about_unlisted(&self.operator.status());
-        let remedy =
-            if doubt.is_some() { text.complete_list.to_owned() } else { text.refused.fill([&node_name(index)]) };
+        let remedy = match self.operator.status().remainder(index) {
+            _ if doubt.is_some() => text.complete_list.to_owned(),
+            Some(Remainder::UnfitSuccessor) => format!("{} {}", problems().unfit_successor, text.repair_others),
+            Some(Remainder::TravellersUnserved) => format!("{} {}", text.relied_on, text.repair_others),
+            _ => text.refused.fill([&node_name(index)]),
+        };
         missing.into_iter().chain(doubt).chain([remedy]).collect::<Vec<_>>().join(" ")
     }
 

@@ -86,6 +86,7 @@ impl Ledger {
         self.sent_at =
             accounts.iter().map(|account| account.sent_at.or(account.succeeded_at)).fold(self.sent_at, Option::max);
         let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at));
+        self.failing_gateways = failed.clone().filter(|failed| *failed > 0).count();
         self.failed_everywhere = failed.fold(0, u32::saturating_add);
         self.misses_gateway = accounts.iter().any(|account| account.is_outdated);
         self.are_gateways_parted = self.misses_gateway || accounts.iter().any(|account| account.misses_gateway);

@@ -1,7 +1,7 @@
 //! What a gateway concludes from the accounts of the others, and from its own earlier run.
 
 use failover::Timestamp;
-use monitor::{Account, Ledger, Outcome, Standing, Status, Verdict};
+use monitor::{Account, Attempt, Ledger, Outcome, Standing, Status, Verdict};
 
 use crate::cluster::Defect::Killed;
 use crate::ledger::{blamed_after, failing, keyed, keyless, second};
@@ -170,4 +170,21 @@ fn attempts_that_hang_are_no_streak_although_another_gateway_says_only_after_sec
         assert_eq!(ledger.review(second(at)).failures, None, "at {at} s");
     }
     assert_eq!(Vec::from_iter(ledger.review(second(60)).failing_nodes.into_keys()), [0, 2]);
+}
+
+/// Regression test: bookings "were working" while the only two travellers got errors, each at another gateway.
+#[test]
+fn bookings_are_in_doubt_if_they_fail_for_one_traveller_here_and_for_one_at_another_gateway() {
+    let page = after(0, &[]);
+    for (failed_there, is_in_doubt) in [(0, false), (3, true)] {
+        let mut ledger = Ledger::default();
+        for at in [1, 8] {
+            let attempt = Attempt { caller: Some(1), ..keyed(at, Outcome::Failed) };
+            ledger.count(&[(0, attempt)], page.status(), second(at));
+        }
+
+        let other = Account { failed_in_a_row: failed_there, ..Account::default() };
+        ledger.hear(&[ledger.account(), other], page.status());
+        assert_eq!(ledger.review(second(9)).has_unserved, is_in_doubt);
+    }
 }

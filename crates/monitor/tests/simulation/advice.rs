@@ -5,7 +5,7 @@ use monitor::{Bookings, Key, PeerReport, PeerTest, Remedy, Reply};
 use status_record::Kind;
 
 use crate::cluster::Defect::*;
-use crate::cluster::{Class, Cluster, Effect};
+use crate::cluster::{Class, Cluster, Effect, LUCKY};
 use crate::gateway::{Gateway, calendar_ms};
 use crate::observer::Observer;
 use crate::page::Page;
@@ -63,6 +63,24 @@ fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarte
     let stop = page.history.open().find(|incident| incident.kind == Kind::Stopped).expect("a stop");
     assert!(stop.began.abs_diff(frozen_ms) <= 3_000, "{} for {frozen_ms}", stop.began);
     assert_eq!(remedies(&page)[0], (Remedy::Restart, vec![0]));
+}
+
+/// Regression test: the leader was taken out of service as a spare, and the one follower that travellers did not reach was elected.
+#[test]
+fn the_leader_is_no_spare_if_travellers_have_to_reach_the_next_one_and_may_be_unable_to() {
+    for defect in [Hidden, Erring, Killed, Late] {
+        for forwards_writes in [true, false] {
+            let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+            page.cluster.forwards_writes = forwards_writes;
+            page.cluster.defects.push((1, defect));
+            page.pass(40);
+
+            let is_spare = page.cluster.books(LUCKY, [0]);
+            assert_eq!(is_spare, forwards_writes || [Killed, Late].contains(&defect));
+            assert_eq!(page.status().may_fail(), Some(usize::from(is_spare)), "{defect:?}");
+            assert_eq!(page.status().not_spare(), if is_spare { vec![] } else { vec![0] }, "{defect:?}");
+        }
+    }
 }
 
 #[test]

@@ -264,3 +264,16 @@ fn reports_are_overdue_for_as_long_as_a_node_is_silent_and_not_while_one_refuses
         assert!(!page.schedule.are_reports_overdue(page.now));
     }
 }
+
+/// Regression test: with a refresh of a minute, a stop of 58 s was listed as one of 8 s.
+#[test]
+fn a_page_without_a_gateway_that_asks_rarely_does_not_claim_to_have_seen_a_stop_begin() {
+    for (every, is_seen) in [(10, true), (30, false), (60, false)] {
+        let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+        page.demand.every = Some(every * SECOND);
+        page.pass(125);
+        page.cluster.defects.extend([(1, Frozen), (2, Frozen)]);
+        page.pass(80);
+        assert_eq!(page.status().problem(Key::Stopped).map(|stop| stop.is_exact), Some(is_seen), "every {every} s");
+    }
+}

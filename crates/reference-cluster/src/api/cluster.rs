@@ -8,10 +8,11 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use openraft::ServerState;
+use serde::Serialize;
 
 use super::error::ApiError;
 use super::extract::Admin;
-use super::{App, Node, Routes};
+use super::{App, Node, Routes, Writes};
 use crate::wire::{ClusterView, Elected, Health, Peer, PeerView, RaftStatus};
 use crate::{clock, diagnosis, handover, patience};
 
@@ -123,8 +124,17 @@ async fn elect(State(app): State<App>, _: Admin) -> Result<(StatusCode, Json<Ele
     Ok((StatusCode::ACCEPTED, Json(elected)))
 }
 
-async fn view(State(app): State<App>) -> Json<ClusterView> {
-    Json(app.cluster_view())
+/// The answer to `GET /api/cluster/view`. [`ClusterView`] is public, and cannot grow.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Report {
+    #[serde(flatten)]
+    view: ClusterView,
+    forwards_writes: bool,
+}
+
+async fn view(State(app): State<App>) -> Json<Report> {
+    Json(Report { view: app.cluster_view(), forwards_writes: app.writes == Writes::Forward })
 }
 
 impl Node {

@@ -147,6 +147,15 @@ async fn a_write_that_finds_no_leader_is_503_with_retry_after() {
 }
 
 #[tokio::test]
+async fn a_node_says_in_its_report_whether_it_forwards_writes() {
+    for (writes, forwards) in [(Writes::Forward, true), (Writes::Hint, false)] {
+        let cluster = cluster_with(ClusterOptions { writes, ..ClusterOptions::default() }).await;
+        let report = login(&cluster, 0, "user").await.get("/api/cluster/view").await.unwrap();
+        assert_eq!(report.value()["forwardsWrites"], forwards);
+    }
+}
+
+#[tokio::test]
 async fn a_follower_in_hint_mode_says_who_leads() {
     let cluster = cluster_with(ClusterOptions { writes: Writes::Hint, ..ClusterOptions::default() }).await;
     let follower = follower(&cluster).await;
