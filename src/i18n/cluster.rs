@@ -191,9 +191,9 @@ texts! {
         stop_leaves_unserved =
             "Ne l’arrêtez pas\u{a0}: des voyageurs peuvent en dépendre, car un autre nœud ne les a pas servis.",
             "Do not stop it: travellers may depend on it, because another node has failed them.";
-        stop_leaves_unfit =
-            "Ne l’arrêtez pas\u{a0}: les voyageurs ne pourront peut-être pas réserver auprès du prochain leader.",
-            "Do not stop it: travellers may be unable to book at the next leader.";
+        stop_leaves_no_way =
+            "Ne l’arrêtez pas\u{a0}: sans lui, les réservations risquent de ne pas parvenir au leader.",
+            "Do not stop it: without it, bookings may not get to the leader.";
         stop_changes_nothing =
             "Il ne compte pas dans le quorum en ce moment\u{a0}: son arrêt ne change rien.",
             "It does not count towards the quorum right now: stopping it changes nothing.";

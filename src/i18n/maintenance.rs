@@ -40,8 +40,8 @@ texts! {
             "des voyageurs peuvent en dépendre\u{a0}; reconnectez-vous et réservez pour voir si un autre nœud les sert",
             "travellers may depend on it; sign in anew and book to see whether another node serves them";
         why_leader =
-            "les voyageurs ne pourront peut-être pas réserver auprès du prochain leader",
-            "travellers may be unable to book at the next leader";
+            "sans lui, les réservations risquent de ne pas parvenir au leader",
+            "without it, bookings may not get to the leader";
         why_hidden =
             "cette page ne voit pas une passerelle, dont les voyageurs peuvent en dépendre",
             "this page cannot see one gateway, whose travellers may depend on it";

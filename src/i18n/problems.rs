@@ -75,9 +75,9 @@ texts! {
         bottleneck: Template<1> =
             t("Une passerelle ne peut compter que sur {0}."),
             t("A gateway can count only on {0}.");
-        unfit_successor =
-            "Une élection peut choisir un nœud hors de portée des voyageurs, et rien n’indique que les autres lui relaient les réservations.",
-            "An election may choose a node that travellers cannot use, and nothing says that the others pass bookings on to it.";
+        may_not_forward =
+            "Rien n’indique que les autres nœuds relaient les réservations à un leader hors de portée des voyageurs.",
+            "The other nodes may not forward bookings to a leader that travellers cannot use.";
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

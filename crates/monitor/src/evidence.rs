@@ -222,8 +222,9 @@ impl Evidence {
     /// Returns when it last served a request itself. A 4xx in place of a report counts only if the checks get through, because a proxy
     /// may have sent it for a dead node.
     fn served_at(&self) -> Option<Timestamp> {
-        let is_telling =
-            self.report.is_some() || !(self.is_refused() || self.is_hidden_by_limiter() || self.is_impersonated);
+        let may_be_of_proxy =
+            self.is_refused() || self.is_hidden_by_limiter() || self.is_impersonated || self.is_left_to_record();
+        let is_telling = self.report.is_some() || !may_be_of_proxy;
         self.served.filter(|_| is_telling).map(|(at, _)| at)
     }
 
@@ -235,9 +236,10 @@ impl Evidence {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
             _ if self.is_impersonated => Contact::Lost,
+            _ if self.is_left_to_record() => Contact::Lost,
             NodeState::Healthy | NodeState::Recovering if self.is_hidden_by_limiter() => {
                 // The observer learns nothing about it, and so goes by the gateways.
-                let is_missed = self.on_record.is_down || self.on_record.is_unreachable || facts.is_missed_elsewhere;
+                let is_missed = self.on_record.is_unreachable || facts.is_missed_elsewhere;
                 if is_missed { Contact::Lost } else { Contact::Irregular }
             }
             NodeState::Healthy => Contact::Steady,
@@ -251,6 +253,13 @@ impl Evidence {
             _ if facts.is_refused() || now.since(facts.since) >= SILENT_FOR => Contact::Lost,
             _ => Contact::Doubtful,
         }
+    }
+
+    /// Returns whether it is down on record, and neither request has shown that it runs. A refusal in place of a report may be that of a
+    /// limiter, unless the backend gives none.
+    fn is_left_to_record(&self) -> bool {
+        let says_nothing = |facts: NodeFacts| facts.is_throttled || (!facts.has_passed() && facts.quorum.is_some());
+        self.on_record.is_down && self.report.is_none() && self.facts.is_some_and(says_nothing)
     }
 
     /// Returns whether nothing but a limiter, a firewall or a cache is heard from the node.

@@ -230,9 +230,11 @@ impl Monitor {
         self.tracks.experience.telling_success().is_some_and(|at| self.lookout.now.since(at) <= FAILING_FOR)
     }
 
-    /// The gateway that says so may not have heard of the bookings at another.
+    /// The gateway that says so may not have heard of the bookings at another. Failing bookings get into its record only once they are
+    /// confirmed, so the doubt lasts until then.
     fn has_unserved(&self) -> bool {
-        self.tracks.experience.has_unserved && !self.has_just_booked()
+        let is_alarm_pending = self.tracks.failing_bookings.problem().is_some_and(|problem| !problem.is_confirmed);
+        (self.tracks.experience.has_unserved || is_alarm_pending) && !self.has_just_booked()
     }
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
@@ -283,7 +285,6 @@ impl Monitor {
             is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
-            forwards_writes: self.evidence.iter().filter_map(Evidence::report).any(|report| report.forwards_writes),
             is_outsider: diagnosis.is_outsider(),
             is_intercepted: diagnosis.is_intercepted,
             is_way_at_fault: stop.is_way_at_fault,
@@ -445,6 +446,7 @@ impl Monitor {
             is_followed: diagnosis.peers.is_followed(node),
             is_parted: self.tracks.is_parted(node, diagnosis),
             reports_quorum: evidence.claim(node).quorum.is_some(),
+            forwards_writes: evidence.report().is_some_and(|report| report.forwards_writes),
             is_member: diagnosis.is_member(node),
             runs,
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),

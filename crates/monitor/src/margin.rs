@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::policy::MOST_ASKED;
 use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status, majority};
 
 /// What remains of the majority after a node is stopped.
@@ -12,8 +13,8 @@ pub enum Remainder {
     NoMajority,
     /// The majority remains, but travellers fall back on this node.
     TravellersUnserved,
-    /// The majority remains, but it may elect a leader that travellers cannot book at.
-    UnfitSuccessor,
+    /// The majority remains, but bookings may not get to its leader.
+    NoWayToLeader,
     /// The node does not count towards the majority now, so stopping it has no effect.
     Unchanged,
 }
@@ -52,8 +53,8 @@ impl Status {
             Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
             Some(left) => Remainder::Majority(left),
             None if self.tolerance(&self.addresses_of(node)).is_some() => {
-                if self.leader_to_keep() == Some(node) {
-                    Remainder::UnfitSuccessor
+                if self.last_way_to_leader() == Some(node) {
+                    Remainder::NoWayToLeader
                 } else {
                     Remainder::TravellersUnserved
                 }
@@ -73,7 +74,7 @@ impl Status {
         let pairs = self.problems.iter().filter_map(pair).chain(self.unsound_links());
         let mut special: BTreeSet<usize> = pairs.flat_map(|(one, other)| [one, other]).collect();
         special.extend(self.relied_on.iter().flatten());
-        special.extend(self.leader_to_keep());
+        special.extend(self.last_way_to_leader());
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = [None; 2];
@@ -114,10 +115,10 @@ impl Status {
         nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
     }
 
-    /// Returns the leader, if bookings may stop when another node is elected. Unless followers pass bookings on, travellers have to be
-    /// served by the leader itself, and Raft may elect any node that votes.
-    pub fn leader_to_keep(&self) -> Option<usize> {
-        let leader = self.leading().filter(|_| !self.forwards_writes)?;
+    /// Returns the nodes of which one has to remain because the leader is, or may become, a node that travellers cannot use. Raft may elect
+    /// any node that votes. Bookings then get in only through a follower that forwards them, or by keeping the present leader.
+    fn ways_to_leader(&self) -> Option<BTreeSet<usize>> {
+        let leader = self.leading().filter(|_| self.nodes.len() <= MOST_ASKED)?;
         let is_unfit = |index: usize| {
             let node = &self.nodes[index];
             let fails_travellers =
@@ -126,16 +127,28 @@ impl Status {
                 || self.needs.groups.iter().any(|usable| !usable.contains(&index))
         };
 
-        let mut electable = (0..self.nodes.len()).filter(|node| self.nodes[*node].votes);
-        let may_elect_unfit = self.unlisted_in_doubt() > 0 || electable.any(is_unfit);
-        (may_elect_unfit && !is_unfit(leader)).then_some(leader)
+        let nodes = || 0..self.nodes.len();
+        let is_leader_reached = self.nodes[leader].answers();
+        let may_elect_unfit = self.unlisted_in_doubt() > 0
+            || nodes().any(|node| node != leader && self.nodes[node].votes && is_unfit(node));
+        if is_leader_reached && !may_elect_unfit {
+            return None;
+        }
+
+        let forwarders = nodes().filter(|node| self.nodes[*node].forwards_writes && !is_unfit(*node));
+        let ways: BTreeSet<usize> = forwarders.chain(is_leader_reached.then_some(leader)).collect();
+        (!ways.is_empty()).then_some(ways)
+    }
+
+    /// Returns the only node through which bookings are sure to get to the leader, if there is such a one.
+    pub fn last_way_to_leader(&self) -> Option<usize> {
+        self.ways_to_leader().filter(|ways| ways.len() == 1)?.pop_first()
     }
 
     /// Whatever the majority, one node of each group that travellers rely on has to remain.
     fn spares(&self, stopped: &[usize]) -> Option<usize> {
         let mut spares = self.tolerance(stopped)?;
-        let leader = self.leader_to_keep().map(|leader| BTreeSet::from([leader]));
-        for group in self.relied_on.iter().chain(&leader) {
+        for group in self.relied_on.iter().chain(&self.ways_to_leader()) {
             let remaining = group.iter().filter(|node| !stopped.contains(node)).count();
             spares = spares.min(remaining.checked_sub(1)?);
         }

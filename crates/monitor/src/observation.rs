@@ -80,6 +80,7 @@ pub(crate) struct OnRecord {
     pub is_reached_elsewhere: bool,
     pub present_at: Option<Timestamp>,
     pub is_unreported: bool,
+    pub is_slow: bool,
     pub is_out_of_service: bool,
 }
 
@@ -102,6 +103,7 @@ impl Recorded {
             is_reached_elsewhere,
             present_at: self.present.contains(&node).then_some(self.read_at),
             is_unreported: self.unreported.contains(&node),
+            is_slow: self.problems.contains_key(&Key::Slow(node)),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

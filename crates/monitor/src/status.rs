@@ -105,6 +105,8 @@ pub struct NodeStatus {
     pub(crate) is_parted: bool,
     /// It says whether it has a majority.
     pub(crate) reports_quorum: bool,
+    /// It says that it passes bookings on to the leader.
+    pub(crate) forwards_writes: bool,
     pub(crate) is_member: bool,
     /// It answers the observer or its peers.
     pub(crate) runs: bool,
@@ -184,8 +186,6 @@ pub struct Status {
     pub awaits_election: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
     pub reports_quorum: bool,
-    /// Followers say that they pass bookings on. Otherwise travellers may have to reach the leader themselves.
-    pub(crate) forwards_writes: bool,
     /// Another cluster answers at most of the addresses, and this one has no majority.
     pub is_outsider: bool,
     /// All that answers is something else than the nodes, such as a limiter.

@@ -248,7 +248,9 @@ impl Tracks {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: true }));
         }
         let serves_others = is_way_at_fault && !on_record.is_unreported;
-        if serves_others || on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
+        // The page may not wait as long as a gateway does.
+        let is_late = on_record.is_slow && !diagnosis.evidence()[node].is_refused();
+        if serves_others || is_late || on_record.is_present_despite(diagnosis.evidence()[node].contact_since()) {
             return Some(Finding::Present(Fault::Unreachable { by_gateway: false }));
         }
 

@@ -95,6 +95,8 @@ struct Open {
     resumed: Option<u64>,
     /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
+    /// Of the problem of a node: travellers have gone unserved in it, so it cannot be said that bookings have continued.
+    has_unserved: bool,
     /// Of a node that fails calls: they have been of different kinds, so none is the cause of the whole.
     has_changed_cause: bool,
     /// The observer has seen it since it last was blind, and so will see its end.
@@ -395,6 +397,12 @@ impl Open {
 
         let is_in_spite_of = known.kind.is_listed() && known.kind != Kind::FailingBookings && found.cleared.is_none();
         if !is_in_spite_of {
+            return;
+        }
+
+        self.has_unserved |= known.kind.is_of_node() && !known.is_refuted && moment.status.has_unserved;
+        if self.has_unserved {
+            known.impact = Impact::Unsaid;
             return;
         }
 

@@ -283,6 +283,18 @@ fn bookings_have_continued_only_if_one_was_made_while_the_problem_of_a_node_last
     }
 }
 
+/// Regression test: "bookings continued" stood beside 41 s in which a full gateway had turned everybody away.
+#[test]
+fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_time() {
+    let mut gateway = Gateway::new();
+    gateway.at(21, &[DOWN], 0);
+    for (at, has_unserved) in [(24, false), (30, true), (40, false)] {
+        (gateway.booked, gateway.status.has_unserved) = (Some(at - 2), has_unserved);
+        gateway.at(at, &[DOWN], 0);
+    }
+    assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Unsaid);
+}
+
 #[test]
 fn a_stop_notes_a_booking_through_another_gateway_only_if_it_has_outlasted_that_by_six_seconds() {
     for (until, has_booked) in [(27, false), (28, true)] {

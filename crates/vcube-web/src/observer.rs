@@ -32,6 +32,8 @@ pub struct Observer {
     log: Log,
     attempts: Attempts,
     replays: Replays,
+    /// The gateway turns visitors away, whose requests no ledger sees.
+    pub is_full: bool,
     /// Only the program has one, because it checks the nodes regularly.
     pub record: Option<Record>,
 }
@@ -116,6 +118,7 @@ impl Observer {
             log: Log::default(),
             attempts: Attempts::default(),
             replays: Replays::default(),
+            is_full: false,
             record,
         }
     }
@@ -202,7 +205,9 @@ impl Observer {
 
         let healths = self.identify(nodes);
         let mut observations = self.run.observe(nodes, &healths, siblings, self.record.as_ref());
-        observations.push(Observation::Bookings(self.run.ledger.review(now)));
+        let mut experience = self.run.ledger.review(now);
+        experience.has_unserved |= self.is_full;
+        observations.push(Observation::Bookings(experience));
         self.run.monitor.handle(observations, now);
 
         let status = self.run.monitor.status();

@@ -25,8 +25,8 @@ pub(super) struct Evidence {
     pub can_be_spared: bool,
     /// It still serves travellers whom no other node does.
     pub is_last_resort: bool,
-    /// It leads, and travellers may be unable to use the node that is elected next.
-    pub has_to_lead: bool,
+    /// Without it, bookings may not get to the leader.
+    pub is_last_way_to_leader: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
     /// A gateway runs whose record this browser cannot load.
@@ -52,7 +52,7 @@ impl Evidence {
     /// Returns `None` for a node that is in service. "Safe to stop" needs the word of both the cluster and this browser.
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
-        let why_needed = match (self.is_last_resort, self.has_to_lead) {
+        let why_needed = match (self.is_last_resort, self.is_last_way_to_leader) {
             (true, _) => text.why_last_resort,
             (false, true) => text.why_leader,
             (false, false) => text.why_needed,
@@ -150,7 +150,7 @@ mod tests {
             (Evidence { said: Some(Progress::Returning), answers: false, ..ready }, text.returning, text.why_awaited),
             (needed, text.needed, text.why_needed),
             (Evidence { is_last_resort: true, ..needed }, text.needed, text.why_last_resort),
-            (Evidence { has_to_lead: true, ..needed }, text.needed, text.why_leader),
+            (Evidence { is_last_way_to_leader: true, ..needed }, text.needed, text.why_leader),
             (Evidence { answers: false, ..needed }, text.stopped, text.why_needed),
         ];
         for (evidence, words, why) in cases {

@@ -89,7 +89,7 @@ impl ServiceControls {
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
             is_last_resort: self.operator.status().is_last_resort(index),
-            has_to_lead: self.operator.status().leader_to_keep() == Some(index),
+            is_last_way_to_leader: self.operator.status().last_way_to_leader() == Some(index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             are_needs_hidden: self.operator.gateways().hides_needs(),
             answers: node.contact != Contact::Lost,
@@ -129,7 +129,7 @@ impl ServiceControls {
         let doubt = doubt_about_unlisted(&self.operator.status());
         let remedy = match self.operator.status().remainder(index) {
             _ if doubt.is_some() => text.complete_list.to_owned(),
-            Some(Remainder::UnfitSuccessor) => format!("{} {}", problems().unfit_successor, text.repair_others),
+            Some(Remainder::NoWayToLeader) => format!("{} {}", problems().may_not_forward, text.repair_others),
             Some(Remainder::TravellersUnserved) => format!("{} {}", text.relied_on, text.repair_others),
             _ => text.refused.fill([&node_name(index)]),
         };

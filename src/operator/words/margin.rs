@@ -35,8 +35,11 @@ pub fn margin(status: &Status) -> Option<String> {
     let doubt = doubt_about_unlisted(status);
     let sentence = match (may_fail, missing.is_empty()) {
         (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _) if status.leading().and_then(|leader| status.remainder(leader)) == Some(Remainder::UnfitSuccessor) => {
-            format!("{} {}", with_needed(evidence().next_may_stop, status), problems().unfit_successor)
+        (0, _)
+            if status.last_way_to_leader().and_then(|node| status.remainder(node))
+                == Some(Remainder::NoWayToLeader) =>
+        {
+            format!("{} {}", with_needed(evidence().next_may_stop, status), problems().may_not_forward)
         }
         (0, _) if doubt.is_some() || status.may_have_cut() || !status.bottleneck().is_empty() => {
             with_needed(evidence().next_may_stop, status)

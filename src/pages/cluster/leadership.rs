@@ -252,7 +252,7 @@ fn remainder(left: Remainder) -> String {
         Remainder::Majority(spare) => text.stop_leaves.of(spare).number(spare as u64),
         Remainder::NoMajority => text.stop_leaves_none.to_owned(),
         Remainder::TravellersUnserved => text.stop_leaves_unserved.to_owned(),
-        Remainder::UnfitSuccessor => text.stop_leaves_unfit.to_owned(),
+        Remainder::NoWayToLeader => text.stop_leaves_no_way.to_owned(),
         Remainder::Unchanged => text.stop_changes_nothing.to_owned(),
     }
 }
@@ -365,7 +365,7 @@ mod tests {
             (Remainder::Majority(0), "may not tolerate another failure"),
             (Remainder::NoMajority, "the quorum may be lost"),
             (Remainder::TravellersUnserved, "Do not stop it"),
-            (Remainder::UnfitSuccessor, "the next leader"),
+            (Remainder::NoWayToLeader, "get to the leader"),
             (Remainder::Unchanged, "changes nothing"),
         ] {
             let said = in_english(|| remainder(left));

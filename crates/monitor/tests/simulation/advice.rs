@@ -67,19 +67,29 @@ fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarte
 
 /// Regression test: the leader was taken out of service as a spare, and the one follower that travellers did not reach was elected.
 #[test]
-fn the_leader_is_no_spare_if_travellers_have_to_reach_the_next_one_and_may_be_unable_to() {
-    for defect in [Hidden, Erring, Killed, Late] {
-        for forwards_writes in [true, false] {
-            let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
-            page.cluster.forwards_writes = forwards_writes;
-            page.cluster.defects.push((1, defect));
-            page.pass(40);
+fn a_node_is_no_spare_if_bookings_may_not_get_to_the_leader_without_it() {
+    let no_reports = Requests(Class::Reports, Effect::Fail, 100);
+    let cases: [(&[_], &[usize], &[usize]); 8] = [
+        (&[(1, Hidden)], &[], &[0]),
+        (&[(1, Erring)], &[], &[0]),
+        (&[(1, Hidden), (0, no_reports)], &[], &[0]),
+        (&[(0, Hidden)], &[3], &[3]),
+        (&[(0, Hidden)], &[2, 3], &[]),
+        (&[(1, Hidden)], &[3], &[]),
+        (&[(1, Killed)], &[], &[]),
+        (&[(1, Late)], &[], &[]),
+    ];
 
-            let is_spare = page.cluster.books(LUCKY, [0]);
-            assert_eq!(is_spare, forwards_writes || [Killed, Late].contains(&defect));
-            assert_eq!(page.status().may_fail(), Some(usize::from(is_spare)), "{defect:?}");
-            assert_eq!(page.status().not_spare(), if is_spare { vec![] } else { vec![0] }, "{defect:?}");
-        }
+    for (defects, forwarders, needed) in cases {
+        let mut page = Page::open(Cluster::new(7), 1, Timestamp::from_millis(1_000));
+        page.cluster.forwarders = forwarders.to_vec();
+        page.cluster.defects.extend(defects);
+        page.pass(40);
+
+        let truly_needed = page.cluster.nodes().filter(|node| !page.cluster.books(LUCKY, [*node]));
+        assert_eq!(Vec::from_iter(truly_needed), needed, "{defects:?}");
+        assert_eq!(page.status().not_spare(), needed, "{defects:?}");
+        assert_eq!(page.status().may_fail() == Some(0), !needed.is_empty(), "{defects:?}");
     }
 }
 

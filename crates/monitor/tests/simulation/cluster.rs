@@ -105,8 +105,8 @@ pub struct Cluster {
     pub defects: Vec<(usize, Defect)>,
     /// Its nodes report only that they are up.
     pub is_terse: bool,
-    /// Its followers pass bookings on to the leader. Otherwise they fail them.
-    pub forwards_writes: bool,
+    /// The nodes that pass bookings on to the leader. Other followers fail them.
+    pub forwarders: Vec<usize>,
     /// Its health checks name the node that has answered.
     pub tells_ids: bool,
     /// What the reports say about further members, which the page does not list.
@@ -122,7 +122,7 @@ impl Cluster {
         Self {
             defects: Vec::new(),
             is_terse: false,
-            forwards_writes: true,
+            forwarders: (0..size).collect(),
             tells_ids: false,
             unlisted: Vec::new(),
             leader: 0,
@@ -197,7 +197,7 @@ impl Cluster {
         };
 
         let node = self.behind(node);
-        let gets_to_leader = self.links(node, self.leader) && (self.forwards_writes || node == self.leader);
+        let gets_to_leader = self.links(node, self.leader) && (self.forwarders.contains(&node) || node == self.leader);
         let can_commit = self.can_lead(self.leader) && self.links(self.leader, node) && gets_to_leader;
         match effects.max_by_key(gravity).unwrap_or(Effect::Delay(10)) {
             Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
@@ -272,7 +272,7 @@ impl Cluster {
             term: Some(term),
             leader: Some(leader),
             quorum: Some(self.claims_quorum(node)),
-            forwards_writes: self.forwards_writes,
+            forwards_writes: self.forwarders.contains(&node),
             size: self.logs.len() + self.unlisted.len(),
             strangers: self.unlisted.iter().cloned().chain(hidden).collect(),
             tests: known.into_iter().map(test).collect(),

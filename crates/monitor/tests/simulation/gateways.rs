@@ -264,3 +264,18 @@ fn a_confirmation_that_was_held_up_disproves_no_stop_after_the_restart_of_its_ga
     page.pass(10);
     assert!(page.gateways[1].status().is_stopped());
 }
+
+/// Regression test: "Bookings continue" came between the doubt and the alarm.
+#[test]
+fn a_gateway_doubts_bookings_until_its_record_says_that_they_are_failing() {
+    let mut page = after(0, &[0, 1, 2].map(|node| (node, on_bookings(Effect::Fail))));
+    let mut doubts = Vec::new();
+    for _ in 0..30 {
+        page.pass(1);
+        let status = page.gateways[0].status();
+        let is_recorded = status.problem(Key::FailingBookings).is_some_and(|problem| problem.is_confirmed);
+        doubts.push(status.has_unserved || is_recorded);
+    }
+    doubts.dedup();
+    assert_eq!(doubts, [false, true]);
+}

@@ -147,3 +147,18 @@ fn a_node_that_tells_its_majority_is_unreported_after_five_seconds_in_which_it_h
         assert_eq!(monitor.status().nodes[0].unreported_since, since);
     }
 }
+
+/// Regression test: a frozen node was only "not responding normally", because a full gateway refused the requests for its report.
+#[test]
+fn a_node_that_is_down_on_record_is_not_brought_back_by_a_refusal_in_place_of_its_report() {
+    let (mut monitor, mut facts) = (Monitor::new(1, second(0)), NodeFacts::default());
+    facts.record_check(Ok(&HealthReport { quorum: Some(true), ..HealthReport::default() }), second(1), second(1));
+    monitor.handle([Observation::Recorded(Some(crate::page::recorded(&[Key::Absent(0)])))], second(1));
+
+    for at in 2..12 {
+        facts.record_check(Err(FailureReason::TimedOut), second(at), second(at));
+        let refused = Observation::Asked { node: 0, took: Duration::ZERO, reply: Reply::Unsupported };
+        monitor.handle([Observation::Node(0, facts), refused], second(at));
+    }
+    assert!(monitor.status().problem(Key::Absent(0)).is_some());
+}

@@ -368,3 +368,15 @@ fn a_node_that_keeps_dropping_out_is_no_witness_when_the_others_are_silent_too()
     observer.pass(3);
     assert_eq!((observer.status().answering(), observer.remedies()), (0, vec![(Remedy::Unknown, vec![])]));
 }
+
+/// Regression test: nodes that took longer than the page's timeout were listed as down and as slow at once.
+#[test]
+fn a_silent_node_that_the_gateways_find_slow_is_unreachable_and_one_that_refuses_is_down() {
+    for (defect, kind) in [(Defect::Frozen, "unreachable"), (Defect::Killed, "down")] {
+        let mut page = calm_page();
+        page.hear_of_record(crate::page::recorded(&[0, 1, 2].map(Key::Slow)));
+        page.cluster.defects.extend([0, 1, 2].map(|node| (node, defect)));
+        page.pass(30);
+        assert_eq!(page.status().problem(Key::Absent(0)).map(|problem| problem.fault.as_str()), Some(kind));
+    }
+}

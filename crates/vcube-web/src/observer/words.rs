@@ -61,8 +61,8 @@ impl Log {
     fn advise(&mut self, status: &Status, nodes: &[Node]) {
         let is_confirmed = |problem: &Problem| problem.is_confirmed;
         let is_due = |advice: &&Advice| advice.problems.is_empty() || advice.problems.iter().any(is_confirmed);
-        let advice: Vec<String> =
-            status.advice.iter().filter(is_due).map(|advice| remedy(advice, status, nodes)).collect();
+        let due = join(status.advice.iter().filter(is_due));
+        let advice: Vec<String> = due.iter().map(|advice| remedy(advice, status, nodes)).collect();
 
         // While a problem is not confirmed yet, "nothing" could be an all-clear in the middle of an outage.
         if !status.is_checked() || (advice.is_empty() && !status.problems.iter().all(is_confirmed)) {
@@ -149,6 +149,23 @@ fn of_cluster(problem: &Problem, status: &Status, nodes: &[Node]) -> Option<Stri
         }
         _ => None,
     }
+}
+
+/// Returns one entry for the nodes that have the same remedy, because the log does not say for which problem it is.
+fn join<'a>(all: impl Iterator<Item = &'a Advice>) -> Vec<Advice> {
+    let mut joined: Vec<Advice> = Vec::new();
+    for advice in all {
+        let is_same =
+            |one: &&mut Advice| one.remedy == advice.remedy && one.nodes.is_empty() == advice.nodes.is_empty();
+        if let Some(same) = joined.iter_mut().find(is_same) {
+            same.nodes.extend(&advice.nodes);
+            same.nodes.sort_unstable();
+            same.nodes.dedup();
+        } else {
+            joined.push(advice.clone());
+        }
+    }
+    joined
 }
 
 fn remedy(advice: &Advice, status: &Status, nodes: &[Node]) -> String {
@@ -246,6 +263,13 @@ mod tests {
 
         let both = advising(&[(1, Remedy::Start, true), (2, Remedy::Restart, true)]);
         assert_eq!(follow(&both), ["WARN To do: start node Lyon; restart node Nice."]);
+    }
+
+    #[test]
+    fn a_remedy_is_named_once_for_all_its_nodes() {
+        let nodes = nodes();
+        let status = advising(&[(2, Remedy::Start, true), (1, Remedy::Start, true), (2, Remedy::Start, true)]);
+        assert_eq!(calm_log(&nodes)(&status), ["WARN To do: start nodes Lyon, Nice."]);
     }
 
     #[test]

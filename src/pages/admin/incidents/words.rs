@@ -133,8 +133,9 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
         facts.push(record().none_succeeded.fill([&length(incident, 0)]));
     }
     if let Some(end) = incident.end {
-        let is_unseen =
-            end == End::Unseen && (is_shared || incident.seen_for_ms.is_some() || is_episode(incident.kind));
+        // A dead node may hide the end of a cut from a page that stays open.
+        let may_have_been_open = incident.kind == Kind::LinkCut || is_episode(incident.kind);
+        let is_unseen = end == End::Unseen && (is_shared || incident.seen_for_ms.is_some() || may_have_been_open);
         facts.push((if is_unseen { record().end_unseen } else { text.how_it_ended(end) }).to_owned());
     }
     if incident.is_time_uncertain {
