@@ -35,16 +35,29 @@ pub struct Reading {
     patience: Duration,
     /// When the gateway would cease to wait if its client had left.
     due: Instant,
-    /// Since when it waits for the node, as opposed to its client.
-    waits_since: Option<Instant>,
-    /// For how much longer it may wait for parts of the body; `None` once that time is over, and the read has been counted as unanswered.
-    body_may_take: Option<Duration>,
-    /// Its client has left before the response.
-    is_abandoned: bool,
+    phase: Phase,
+}
+
+enum Phase {
+    /// The gateway waits for the head of the response, in the place of its client if that has left.
+    Asked {
+        is_abandoned: bool,
+    },
+    Arriving(Arrival),
+    /// The body has taken too long, and the read has been counted as unanswered.
+    Counted,
+}
+
+/// A response whose body is being passed on.
+struct Arrival {
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
     /// The body is that of a success, can be read here, and has yet to show that it is JSON.
     awaits_json: bool,
+    /// Since when the gateway waits for the node, as opposed to its client.
+    waits_since: Option<Instant>,
+    /// For how long it has waited for the earlier parts.
+    has_waited: Duration,
 }
 
 impl Reading {
@@ -70,20 +83,8 @@ impl Reading {
         };
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
-        Some(Self {
-            tally: tally.clone(),
-            kind,
-            caller,
-            order,
-            began,
-            patience,
-            due,
-            waits_since: Some(began),
-            body_may_take: Some(BODY_MAY_TAKE),
-            is_abandoned: false,
-            outcome: None,
-            awaits_json: false,
-        })
+        let phase = Phase::Asked { is_abandoned: false };
+        Some(Self { tally: tally.clone(), kind, caller, order, began, patience, due, phase })
     }
 
     pub const fn step(&self) -> Step {
@@ -92,21 +93,21 @@ impl Reading {
 
     /// Records that its client has left, and that the gateway waits in its place.
     pub fn note_leaving(&mut self) {
-        self.is_abandoned = true;
+        self.phase = Phase::Asked { is_abandoned: true };
     }
 
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
-        self.waits_since = None;
+        let is_abandoned = matches!(self.phase, Phase::Asked { is_abandoned: true });
         let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
-        self.awaits_json = needs_body && !headers.contains_key(CONTENT_ENCODING);
+        let awaits_json = needs_body && !headers.contains_key(CONTENT_ENCODING);
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
         let media_type = headers::media_type(headers);
-        self.outcome = match status.as_u16() {
+        let outcome = match status.as_u16() {
             200..300 if is_empty || headers::is_web_page(media_type) => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
-            200..300 | 304 if self.is_abandoned && self.began.elapsed() >= PROMPT_WITHIN => {
+            200..300 | 304 if is_abandoned && self.began.elapsed() >= PROMPT_WITHIN => {
                 Some(ReadOutcome::Abandoned { was_served: true })
             }
             200..300 | 304 => Some(ReadOutcome::Served),
@@ -118,17 +119,47 @@ impl Reading {
             500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
+        self.phase = Phase::Arriving(Arrival { outcome, awaits_json, waits_since: None, has_waited: Duration::ZERO });
     }
 
     /// Takes what has come of waiting for the next part of the body.
     pub fn follow<Error>(&mut self, part: &Poll<Option<Result<Bytes, Error>>>) {
+        let Phase::Arriving(arrival) = &mut self.phase else { return };
+        arrival.follow(part);
+        if arrival.has_waited > BODY_MAY_TAKE {
+            self.count(ReadOutcome::Unanswered);
+            self.phase = Phase::Counted;
+        }
+    }
+
+    /// Returns what it comes to if it is left while the gateway waits for the node, which it has done `since` this time.
+    fn outcome_of_leaving(&self, since: Instant) -> Option<ReadOutcome> {
+        if since.elapsed() >= self.patience {
+            return Some(ReadOutcome::Unanswered);
+        }
+        (self.began.elapsed() >= GIVEN_UP_AFTER).then_some(ReadOutcome::Abandoned { was_served: false })
+    }
+
+    fn count(&self, outcome: ReadOutcome) {
+        // What one caller brings about by itself counts as one order, whichever lists it wants.
+        let order = match (self.kind, outcome) {
+            (Step::Load(_), ReadOutcome::Abandoned { .. } | ReadOutcome::Refused) => self.caller,
+            _ => self.order,
+        };
+        let mut tally = locked(&self.tally);
+        if tally.reads.len() < MOST_KEPT {
+            let began = clock::now().saturating_sub(self.began.elapsed());
+            tally.reads.push(ReadAttempt { kind: self.kind, order, began, outcome });
+        }
+    }
+}
+
+impl Arrival {
+    fn follow<Error>(&mut self, part: &Poll<Option<Result<Bytes, Error>>>) {
         if part.is_pending() {
             self.waits_since.get_or_insert_with(Instant::now);
-        } else if let Some((since, left)) = self.waits_since.take().zip(self.body_may_take) {
-            self.body_may_take = left.checked_sub(since.elapsed());
-            if self.body_may_take.is_none() {
-                self.count(ReadOutcome::Unanswered);
-            }
+        } else if let Some(since) = self.waits_since.take() {
+            self.has_waited += since.elapsed();
         }
 
         match part {
@@ -149,19 +180,6 @@ impl Reading {
             |beginning: &str| beginning.bytes().zip(&data[start..]).all(|(expected, byte)| expected == *byte);
         if !["[", "{", "null"].into_iter().any(begins_with) {
             self.outcome = Some(ReadOutcome::Failed);
-        }
-    }
-
-    fn count(&self, outcome: ReadOutcome) {
-        // What one caller brings about by itself counts as one order, whichever lists it wants.
-        let order = match (self.kind, outcome) {
-            (Step::Load(_), ReadOutcome::Abandoned { .. } | ReadOutcome::Refused) => self.caller,
-            _ => self.order,
-        };
-        let mut tally = locked(&self.tally);
-        if tally.reads.len() < MOST_KEPT {
-            let began = clock::now().saturating_sub(self.began.elapsed());
-            tally.reads.push(ReadAttempt { kind: self.kind, order, began, outcome });
         }
     }
 }
@@ -189,14 +207,15 @@ fn account(body: &[u8]) -> Option<String> {
 
 impl Drop for Reading {
     fn drop(&mut self) {
-        let outcome = match (self.waits_since, self.outcome) {
-            _ if self.body_may_take.is_none() => return,
-            (Some(since), _) if since.elapsed() >= self.patience => ReadOutcome::Unanswered,
-            (Some(_), _) if self.began.elapsed() >= GIVEN_UP_AFTER => ReadOutcome::Abandoned { was_served: false },
-            (Some(_), _) | (None, None) => return,
-            (None, Some(outcome)) => outcome,
+        let outcome = match &self.phase {
+            Phase::Asked { .. } => self.outcome_of_leaving(self.began),
+            Phase::Arriving(Arrival { waits_since: Some(since), .. }) => self.outcome_of_leaving(*since),
+            Phase::Arriving(arrival) => arrival.outcome,
+            Phase::Counted => None,
         };
-        self.count(outcome);
+        if let Some(outcome) = outcome {
+            self.count(outcome);
+        }
     }
 }
 
@@ -262,7 +281,6 @@ mod tests {
         let call = format!("/api/integrated/vehicles/{seats}/seats");
         let mut reading = Reading::begin(&get("/", &[]), &call, b"", VISITOR.address, tally, ANSWERS_WITHIN).unwrap();
         reading.began -= Duration::from_secs(seconds);
-        reading.waits_since = Some(reading.began);
         reading
     }
 
@@ -300,7 +318,9 @@ mod tests {
         let mut reading = waiting_for(1, 0, &tally);
         reading.hear(StatusCode::OK, &HeaderMap::new());
         let counted = [3, 3, 3, 3, 3].map(|seconds| {
-            reading.waits_since = Instant::now().checked_sub(Duration::from_secs(seconds));
+            if let Phase::Arriving(arrival) = &mut reading.phase {
+                arrival.waits_since = Instant::now().checked_sub(Duration::from_secs(seconds));
+            }
             reading.follow::<()>(&Poll::Ready(Some(Ok("[".into()))));
             locked(&tally).reads.len()
         });
