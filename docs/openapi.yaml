@@ -1308,8 +1308,8 @@ components:
         forwardsWrites:
           $ref: "#/components/schemas/Flag"
           description: >-
-            Whether this node passes writes on to the leader while it follows. Unless that is true, operators are told to keep the
-            leader while a node may be elected that travellers cannot book at.
+            Whether this node passes writes on to the leader while it follows. While a node may be elected that travellers cannot
+            use, operators are told to keep the present leader or one node that says so.
         peers: { type: array, items: { $ref: "#/components/schemas/PeerView" } }
         tests: { type: [array, "null"], items: { $ref: "#/components/schemas/Id" }, description: The nodes that this one tests itself. }
         interval:

@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, LOSS_SHOWS_WITHIN};
+use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_WITHIN};
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
@@ -348,9 +348,7 @@ impl Ledger {
         let failing = self.shutout.failing().chain(self.streak.last().map(|at| (FailsAt::Booking, at)));
         let failures = self.outage.follow(found, failing, succeeded_at, now);
         let is_in_doubt = self.doubt.review(&self.outcomes, succeeded_at, now)
-            || self.streak.leaves_doubt()
-            // A page keeps to its gateway after an error, so these are other travellers.
-            || (self.failing_gateways > 1 && self.streak.lasted() >= FAILING_FOR);
+            || self.streak.leaves_doubt_with(self.failing_gateways);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
         Experience {

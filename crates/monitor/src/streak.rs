@@ -97,6 +97,12 @@ impl Streak {
         (self.sole_caller.is_none() && self.lasted() >= FAILING_FOR) || self.unanswered >= TELLING_ATTEMPTS
     }
 
+    /// Like [`Self::leaves_doubt`], while so many `gateways` see such failures. A page keeps to its gateway after an error, so each has
+    /// other travellers.
+    pub fn leaves_doubt_with(&self, gateways: usize) -> bool {
+        self.leaves_doubt() || (gateways > 1 && self.lasted() >= FAILING_FOR)
+    }
+
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
         if self.attempts == 0 && !self.is_long {
             self.sent = attempt.began;

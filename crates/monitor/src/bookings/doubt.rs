@@ -38,6 +38,9 @@ impl Doubt {
             streak.review(0, now);
             streak.last().is_some_and(|at| now.since(at) < STABLE_AFTER)
         });
-        self.0.values().any(Streak::leaves_doubt)
+        self.0.iter().any(|(step, streak)| {
+            let since = streak.since().unwrap_or(now).saturating_sub(ANSWERS_WITHIN);
+            streak.leaves_doubt_with(outcomes.failing_gateways(Errand::Before(*step), since))
+        })
     }
 }

@@ -92,9 +92,7 @@ impl Outcomes {
 
     /// Returns how each node has done an errand, once for each gateway that has asked it.
     pub fn of(&self, errand: Errand) -> impl Iterator<Item = (usize, &Service)> {
-        let gateways = std::iter::once(&self.here).chain(&self.heard);
-        let services = gateways.flat_map(move |services| services.range((errand, 0)..=(errand, usize::MAX)));
-        services.map(|((_, node), service)| (*node, service))
+        std::iter::once(&self.here).chain(&self.heard).flat_map(move |services| with_errand(services, errand))
     }
 
     /// Returns the failures of each node at an errand, once for each gateway that has seen any.
@@ -102,8 +100,18 @@ impl Outcomes {
         self.of(errand).filter_map(|(node, service)| Some((node, service.failures.as_ref()?)))
     }
 
+    /// Returns how many of the gateways that are heard have seen an errand fail `after` this time.
+    pub fn failing_gateways(&self, errand: Errand, after: Timestamp) -> usize {
+        let has_failed = |service: &Service| service.failures.as_ref().is_some_and(|all| *all.end() > after);
+        self.heard.iter().filter(|services| with_errand(services, errand).any(|(_, one)| has_failed(one))).count()
+    }
+
     /// Returns when any node has last served an errand.
     pub fn served_at(&self, errand: Errand) -> Option<Timestamp> {
         self.of(errand).filter_map(|(_, service)| service.served_at).max()
     }
+}
+
+fn with_errand(services: &Services, errand: Errand) -> impl Iterator<Item = (usize, &Service)> {
+    services.range((errand, 0)..=(errand, usize::MAX)).map(|((_, node), service)| (*node, service))
 }

@@ -353,3 +353,19 @@ fn a_doubt_from_before_a_stop_outlasts_it_and_the_failures_that_begin_it_do_not(
         assert_eq!(ledger.review(second(30)).has_unserved, is_in_doubt);
     }
 }
+
+/// Regression test: bookings "were working" while the only two travellers got no seats, each at another gateway.
+#[test]
+fn bookings_are_in_doubt_if_a_read_fails_for_one_traveller_here_and_the_same_kind_meanwhile_at_another_gateway() {
+    let page = after(0, &[]);
+    for (kind, at, is_in_doubt) in [(Read::Seats, 24, true), (Read::Departures, 24, false), (Read::Seats, 1, false)] {
+        let (mut ledger, mut other) = (Ledger::default(), Ledger::default());
+        count(&mut other, &page, at, (0, kind, ReadOutcome::Failed));
+        for at in [21, 28] {
+            count(&mut ledger, &page, at, (0, Read::Seats, ReadOutcome::Failed));
+        }
+
+        ledger.hear(&[ledger.account(), other.account()], page.status());
+        assert_eq!(ledger.review(second(29)).has_unserved, is_in_doubt, "{kind:?} at {at} s");
+    }
+}
