@@ -23,6 +23,9 @@ pub use replays::Replays;
 /// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node, unless
 /// pages wait no longer either.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
+/// A request that is served this soon would have done for a traveller, even if its client has left. Pages leave sooner if another node
+/// answers, and so do probes, whereas a load balancer waits longer.
+const PROMPT_WITHIN: Duration = Duration::from_secs(2);
 /// So many attempts, and so many reads, at a node are a sufficient sample for one review. Further attempts are only counted, which
 /// limits what the watching costs a gateway under load.
 const MOST_KEPT: usize = 256;
@@ -64,6 +67,8 @@ pub struct Attempt {
     began: Instant,
     /// How long pages wait for an answer.
     page_timeout: Duration,
+    /// Its client has left, and the gateway waits in its place.
+    is_abandoned: bool,
     end: End,
 }
 
@@ -100,12 +105,24 @@ impl Attempt {
 
         let has_room = locked(tally).attempts.len() < MOST_KEPT;
         let identity = has_room.then(|| Identity::of(head, call, body, client));
-        Some(Self { tally: tally.clone(), identity, began: Instant::now(), page_timeout, end: End::Open })
+        Some(Self {
+            tally: tally.clone(),
+            identity,
+            began: Instant::now(),
+            page_timeout,
+            is_abandoned: false,
+            end: End::Open,
+        })
     }
 
     /// Returns whether it is in the sample, and has an idempotency key.
     pub fn has_key(&self) -> bool {
         self.identity.is_some_and(|identity| identity.booking.is_some())
+    }
+
+    /// Records that its client has left, and that the gateway waits in its place.
+    pub fn note_leaving(&mut self) {
+        self.is_abandoned = true;
     }
 
     pub fn end<Body>(mut self, response: &Response<Body>, body: &[u8]) {
@@ -155,6 +172,9 @@ impl Drop for Attempt {
         let waited = self.began.elapsed();
         let patience = patience(self.page_timeout);
         let outcome = match self.end {
+            End::With(outcome) if outcome.is_failure() => outcome,
+            // The seat may be booked, but its traveller is not told.
+            End::With(_) if self.is_abandoned && waited >= PROMPT_WITHIN => Outcome::Abandoned,
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
             End::Open if waited < GIVEN_UP_AFTER.min(patience) => return,
@@ -336,6 +356,21 @@ mod tests {
         let attempts = left_after(GIVEN_UP_AFTER).attempts;
         assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Abandoned; 2]);
         assert_eq!(attempts[0].order, attempts[1].order);
+    }
+
+    /// Regression test: bookings "were working" while a load balancer gave up on every confirmation.
+    #[test]
+    fn a_booking_whose_client_has_left_succeeds_only_if_the_node_confirms_it_within_two_seconds() {
+        for (seconds, status, outcome) in
+            [(1, 201, Outcome::Succeeded), (3, 201, Outcome::Abandoned), (3, 500, Outcome::Failed)]
+        {
+            let tally = Arc::default();
+            let mut attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally).unwrap();
+            attempt.began -= Duration::from_secs(seconds);
+            attempt.note_leaving();
+            attempt.end(&answer(status, "application/json"), b"");
+            assert_eq!(taken(&tally).attempts[0].outcome, outcome);
+        }
     }
 
     #[test]

@@ -13,15 +13,12 @@ use axum::http::{HeaderMap, Method, StatusCode};
 use monitor::{ANSWERS_WITHIN, Read, ReadAttempt, ReadOutcome, Step};
 use serde::Deserialize;
 
-use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, Tally, caller, is_blocked, patience, time_limit};
+use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, PROMPT_WITHIN, Tally, caller, is_blocked, patience, time_limit};
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// For how long in all the gateway may wait for the parts of a body. A page goes on for minutes while any arrive, but people do not.
 const BODY_MAY_TAKE: Duration = ANSWERS_WITHIN.saturating_mul(2);
-/// A read that is served this soon would have done for a traveller, even if its client has left. Pages leave sooner if another node
-/// answers, and so do probes, whereas a load balancer waits longer.
-const PROMPT_WITHIN: Duration = Duration::from_secs(2);
 
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
 pub struct Reading {
@@ -113,8 +110,8 @@ impl Reading {
             200..300 | 304 => Some(ReadOutcome::Served),
             300..400 | 501 | 503 => Some(ReadOutcome::Refused),
             400..500 if is_blocked(status, media_type) => Some(ReadOutcome::Refused),
-            // A session ends, and a password may be wrong. But a page asks for a list in only one way.
-            400 | 402..500 if self.kind != Step::SignIn => Some(ReadOutcome::Refused),
+            // A password may be wrong. But a page asks for a list in only one way, and again when its session has ended.
+            400..500 if self.kind != Step::SignIn => Some(ReadOutcome::Refused),
             404 | 405 => Some(ReadOutcome::Refused),
             500.. => Some(ReadOutcome::Failed),
             _ => None,
@@ -266,6 +263,7 @@ mod tests {
         let expected = [
             (Step::Load(Read::Departures), ReadOutcome::Served),
             (Step::Load(Read::Seats), ReadOutcome::Failed),
+            (Step::Load(Read::Seats), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Refused),
             (Step::Load(Read::Departures), ReadOutcome::Refused),

@@ -76,6 +76,9 @@ impl Drop for Waiting<'_> {
         }
 
         let mut watch = std::mem::take(self.watch);
+        if let Some(attempt) = &mut watch.attempt {
+            attempt.note_leaving();
+        }
         if let Some(reading) = &mut watch.reading {
             reading.note_leaving();
         }
