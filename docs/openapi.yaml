@@ -1305,6 +1305,11 @@ components:
         term: { $ref: "#/components/schemas/Count" }
         leaderId: { $ref: "#/components/schemas/OptionalId" }
         quorum: { $ref: "#/components/schemas/Flag" }
+        leaderAgeMs:
+          $ref: "#/components/schemas/Count"
+          description: >-
+            For how long this node has not heard from the leader that it follows. Without it, a dead leader counts as one that
+            cannot be reached if its followers report a majority for more than 5 s after its death.
         forwardsWrites:
           $ref: "#/components/schemas/Flag"
           description: >-

@@ -196,6 +196,9 @@ impl Status {
             (_, Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader) => Remedy::RepairLink,
             (_, Fault::CutOff | Fault::LinkCut { .. }) => Remedy::RepairLink,
             (_, Fault::FailingBookings { at: FailsAt::Gateway, .. }) => Remedy::RepairLink,
+            (_, Fault::FailingBookings { at: FailsAt::Booking, .. }) if self.lacks_way_from_gateway() => {
+                Remedy::RepairLink
+            }
             (_, Fault::FailingCalls(Failing::CallsFromHere)) => Remedy::RepairLink,
             (_, Fault::FailingBookings { .. } | Fault::FailingCalls(_) | Fault::Lagging { .. } | Fault::Slow(_)) => {
                 Remedy::ReadLog

@@ -160,6 +160,25 @@ impl<'a> Diagnosis<'a> {
             .is_some_and(|leader| !leader.is_witness())
     }
 
+    /// Returns whether a booking at this node may get to the leader, which the node may be itself.
+    pub fn may_pass_bookings_on(&self, node: usize) -> bool {
+        let leader = self.peers.claims[node].leader;
+        let refuses = self.nodes[node].report().is_some_and(|report| report.forwards_writes == Some(false));
+        let is_cut = leader.is_some_and(|leader| self.failing_tests.contains(&(node, leader)));
+        leader == Some(node) || !(refuses || is_cut)
+    }
+
+    /// Returns whether a node that is lost goes on leading, while no booking can get to it. No maintenance plans that.
+    pub fn keeps_bookings_out(&self, node: usize) -> bool {
+        match self.absence(node) {
+            Finding::Present(Fault::UnreachableLeader) => true,
+            Finding::Present(Fault::Unreachable { .. }) => {
+                self.peers.is_followed(node) && !self.witnesses().any(|other| self.may_pass_bookings_on(other))
+            }
+            _ => false,
+        }
+    }
+
     /// Returns the leader of the newest term.
     pub fn leader(&self) -> Option<Leader> {
         let named = (0..self.nodes.len()).filter(|node| self.members[*node]).filter_map(|witness| {

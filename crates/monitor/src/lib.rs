@@ -24,6 +24,7 @@
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what is known of the cluster and of each node |
 //! | `margin` | what can be spared |
+//! | `ways` | through which nodes bookings get to the leader |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
 //! | `bookings::excuses` | which known problems account for them |
@@ -67,6 +68,7 @@ mod streak;
 mod suspect;
 mod tracks;
 mod unlisted;
+mod ways;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{

@@ -337,7 +337,9 @@ impl Monitor {
                 !self.tracks.experience.failing_nodes.is_empty() && has_other_problem(node, &self.status);
             let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() && !may_fail_too };
             let serves = serves && !self.evidence[node].has_erred() && !self.evidence[node].has_dropped_out();
-            serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))
+            let gets_to_leader =
+                diagnosis.may_pass_bookings_on(node) && (log_grows || !diagnosis.has_hidden_leader(node));
+            serves && diagnosis.is_in_quorum(node) == Some(true) && gets_to_leader
         };
         if keeping_up + diagnosis.unlisted >= majority(diagnosis.size) && diagnosis.witnesses().any(takes_bookings) {
             return Bookings::Yes;
@@ -403,7 +405,7 @@ impl Monitor {
 
         let found = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem());
         let (problems, excused): (Vec<_>, Vec<_>) =
-            found.partition(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_)));
+            found.partition(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_) | Key::Absent(_)));
 
         // A node that cannot be asked may still vote, but nobody sees its log or its links.
         let is_sound =
@@ -446,7 +448,8 @@ impl Monitor {
             is_followed: diagnosis.peers.is_followed(node),
             is_parted: self.tracks.is_parted(node, diagnosis),
             reports_quorum: evidence.claim(node).quorum.is_some(),
-            forwards_writes: evidence.report().is_some_and(|report| report.forwards_writes),
+            is_missed_somewhere: self.tracks.on_record(node).is_missed_somewhere,
+            forwards_writes: evidence.report().and_then(|report| report.forwards_writes),
             is_member: diagnosis.is_member(node),
             runs,
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),

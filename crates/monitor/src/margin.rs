@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::policy::MOST_ASKED;
 use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status, majority};
 
 /// What remains of the majority after a node is stopped.
@@ -53,7 +52,7 @@ impl Status {
             Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
             Some(left) => Remainder::Majority(left),
             None if self.tolerance(&self.addresses_of(node)).is_some() => {
-                if self.last_way_to_leader() == Some(node) {
+                if !self.is_last_resort(node) && self.last_ways_to_leader().contains(&node) {
                     Remainder::NoWayToLeader
                 } else {
                     Remainder::TravellersUnserved
@@ -74,7 +73,7 @@ impl Status {
         let pairs = self.problems.iter().filter_map(pair).chain(self.unsound_links());
         let mut special: BTreeSet<usize> = pairs.flat_map(|(one, other)| [one, other]).collect();
         special.extend(self.relied_on.iter().flatten());
-        special.extend(self.last_way_to_leader());
+        special.extend(self.last_ways_to_leader());
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = [None; 2];
@@ -115,36 +114,6 @@ impl Status {
         nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
     }
 
-    /// Returns the nodes of which one has to remain because the leader is, or may become, a node that travellers cannot use. Raft may elect
-    /// any node that votes. Bookings then get in only through a follower that forwards them, or by keeping the present leader.
-    fn ways_to_leader(&self) -> Option<BTreeSet<usize>> {
-        let leader = self.leading().filter(|_| self.nodes.len() <= MOST_ASKED)?;
-        let is_unfit = |index: usize| {
-            let node = &self.nodes[index];
-            let fails_travellers =
-                |problem: &Problem| matches!(problem.key, Key::Absent(_) | Key::FailingCalls(_) | Key::Unstable(_));
-            node.problems.iter().chain(&node.excused).any(fails_travellers)
-                || self.needs.groups.iter().any(|usable| !usable.contains(&index))
-        };
-
-        let nodes = || 0..self.nodes.len();
-        let is_leader_reached = self.nodes[leader].answers();
-        let may_elect_unfit = self.unlisted_in_doubt() > 0
-            || nodes().any(|node| node != leader && self.nodes[node].votes && is_unfit(node));
-        if is_leader_reached && !may_elect_unfit {
-            return None;
-        }
-
-        let forwarders = nodes().filter(|node| self.nodes[*node].forwards_writes && !is_unfit(*node));
-        let ways: BTreeSet<usize> = forwarders.chain(is_leader_reached.then_some(leader)).collect();
-        (!ways.is_empty()).then_some(ways)
-    }
-
-    /// Returns the only node through which bookings are sure to get to the leader, if there is such a one.
-    pub fn last_way_to_leader(&self) -> Option<usize> {
-        self.ways_to_leader().filter(|ways| ways.len() == 1)?.pop_first()
-    }
-
     /// Whatever the majority, one node of each group that travellers rely on has to remain.
     fn spares(&self, stopped: &[usize]) -> Option<usize> {
         let mut spares = self.tolerance(stopped)?;
@@ -183,7 +152,7 @@ impl Status {
         !self.cuts_among(|node| self.nodes[node].is_dependable).is_empty()
     }
 
-    fn unsound_links(&self) -> impl Iterator<Item = (usize, usize)> {
+    pub(crate) fn unsound_links(&self) -> impl Iterator<Item = (usize, usize)> {
         let cut = self.problems.iter().filter_map(|problem| problem.key.link());
         cut.filter(|link| !self.doubtful_links.contains(link)).chain(self.doubtful_links.iter().copied())
     }

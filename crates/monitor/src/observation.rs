@@ -41,6 +41,8 @@ pub struct Recorded {
     pub failures: BTreeMap<usize, FailureReason>,
     /// The nodes that only a gateway reaches to which this page has no way. They are unreachable too.
     pub reached_elsewhere: BTreeSet<usize>,
+    /// The nodes that any gateway misses. Travellers may be unable to go around it.
+    pub missed_somewhere: BTreeSet<usize>,
     /// The nodes that they watch, and whose absence they do not have.
     pub present: BTreeSet<usize>,
     /// The nodes of which none of them gets a report.
@@ -81,6 +83,7 @@ pub(crate) struct OnRecord {
     pub present_at: Option<Timestamp>,
     pub is_unreported: bool,
     pub is_slow: bool,
+    pub is_missed_somewhere: bool,
     pub is_out_of_service: bool,
 }
 
@@ -104,6 +107,7 @@ impl Recorded {
             present_at: self.present.contains(&node).then_some(self.read_at),
             is_unreported: self.unreported.contains(&node),
             is_slow: self.problems.contains_key(&Key::Slow(node)),
+            is_missed_somewhere: self.missed_somewhere.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }
@@ -141,8 +145,10 @@ pub struct PeerReport {
     pub misses_unlisted_leader: bool,
     /// Whether it is in contact with a majority.
     pub quorum: Option<bool>,
-    /// It says that it passes bookings on to the leader.
-    pub forwards_writes: bool,
+    /// For how long it has not heard from the leader that it follows; `None` if it does not say.
+    pub leader_age: Option<Duration>,
+    /// Whether it passes bookings on to the leader; `None` if it does not say.
+    pub forwards_writes: Option<bool>,
     /// The number of nodes in the cluster, listed or not.
     pub size: usize,
     /// The peers that are not known to be in the list.

@@ -14,7 +14,7 @@ pub struct Peers<'a> {
     pub claims: Vec<Claim>,
     /// Whether its peers reach each node; `None` until they have tested it.
     pub reached: Vec<Option<bool>>,
-    /// For each leader: when a node last said that it hears it.
+    /// For each leader: when a node that follows it has last heard it.
     followed_at: BTreeMap<usize, Timestamp>,
 }
 
@@ -24,7 +24,7 @@ impl<'a> Peers<'a> {
         for node in 0..nodes.len() {
             if let Some(leader) = peers.leader_of(node) {
                 let at = peers.followed_at.entry(leader).or_default();
-                *at = peers.claims[node].at.max(*at);
+                *at = nodes[node].heard_leader_at().unwrap_or(peers.claims[node].at).max(*at);
             }
         }
 

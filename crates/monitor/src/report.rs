@@ -16,8 +16,10 @@ pub struct View {
     pub term: Option<u64>,
     pub leader: Option<String>,
     pub quorum: Option<bool>,
-    /// Its author passes writes on while it follows.
-    pub forwards_writes: bool,
+    /// For how long its author has not heard from the leader.
+    pub leader_age_ms: Option<u64>,
+    /// Whether its author passes writes on while it follows.
+    pub forwards_writes: Option<bool>,
     /// The time between two tests.
     pub interval_ms: Option<u64>,
     pub peers: Vec<Peer>,
@@ -62,7 +64,8 @@ impl View {
             term: number(&body["term"]),
             leader: text(&body["leaderId"]),
             quorum: flag(&body["quorum"]),
-            forwards_writes: flag(&body["forwardsWrites"]) == Some(true),
+            leader_age_ms: number(&body["leaderAgeMs"]),
+            forwards_writes: flag(&body["forwardsWrites"]),
             interval_ms: number(&body["interval"]),
             peers,
             tests: items(&body["tests"]).filter_map(text).collect(),
@@ -100,6 +103,7 @@ impl View {
             leader,
             misses_unlisted_leader,
             quorum: self.quorum,
+            leader_age: self.leader_age_ms.map(Duration::from_millis),
             forwards_writes: self.forwards_writes,
             size,
             strangers,
@@ -213,9 +217,12 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_taken_to_forward_writes_only_if_it_says_so() {
+    fn whether_a_node_forwards_writes_is_known_only_if_it_says_so() {
         let forwards = |said: Value| read(&json!({ "peers": [], "forwardsWrites": said })).unwrap().forwards_writes;
-        assert_eq!([json!(true), json!("true"), json!(false), json!(null)].map(forwards), [true, true, false, false]);
+        assert_eq!(
+            [json!(true), json!("true"), json!(false), json!(null)].map(forwards),
+            [Some(true), Some(true), Some(false), None]
+        );
     }
 
     #[test]

@@ -70,7 +70,8 @@ pub struct Leader {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStatus {
     pub contact: Contact,
-    /// The gravest first. A node in maintenance has none but a mistake in the list.
+    /// The gravest first. A node in maintenance has none but a mistake in the list, or that it still leads although
+    /// no booking gets to it.
     pub problems: Vec<Problem>,
     /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
     pub excused: Vec<Problem>,
@@ -105,8 +106,10 @@ pub struct NodeStatus {
     pub(crate) is_parted: bool,
     /// It says whether it has a majority.
     pub(crate) reports_quorum: bool,
-    /// It says that it passes bookings on to the leader.
-    pub(crate) forwards_writes: bool,
+    /// Some gateway misses it.
+    pub(crate) is_missed_somewhere: bool,
+    /// Whether it passes bookings on to the leader; `None` if it does not say.
+    pub(crate) forwards_writes: Option<bool>,
     pub(crate) is_member: bool,
     /// It answers the observer or its peers.
     pub(crate) runs: bool,
@@ -127,6 +130,12 @@ impl NodeStatus {
     /// Returns whether it belongs to this cluster, and answers the observer.
     pub(crate) fn answers(&self) -> bool {
         self.is_member && self.contact.answers()
+    }
+
+    /// Returns whether it answers every request of the observer, even if slowly.
+    pub(crate) fn answers_all(&self) -> bool {
+        let is_slow = self.problems.iter().chain(&self.excused).any(|problem| matches!(problem.key, Key::Slow(_)));
+        self.answers() && (self.contact.answers_well() || is_slow)
     }
 
     /// Returns whether it answers neither the observer nor its peers.

@@ -59,7 +59,7 @@ impl Tracks {
     /// Follows whether a node is down or unreachable. See [`crate::stop::Judgement::is_way_at_fault`].
     pub fn update_absence(&mut self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool, now: Timestamp) {
         let evidence = &diagnosis.evidence()[node];
-        if evidence.is_planned() {
+        if evidence.is_planned() && !diagnosis.keeps_bookings_out(node) {
             return self.nodes[node].absent.excuse(now);
         }
 

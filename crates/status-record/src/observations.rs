@@ -63,6 +63,7 @@ impl History {
             .map(|one| Failures { since: ago(longest_ms), attempts: one.failed_attempts, at: fails_at(one) });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
+        recorded.missed_somewhere.extend((0..keys.len()).filter(|node| self.missed_somewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
         recorded.scope = self.scope(keys);
         recorded.present.extend(self.present_nodes(keys, now_ms));

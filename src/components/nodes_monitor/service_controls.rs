@@ -89,7 +89,7 @@ impl ServiceControls {
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
             is_last_resort: self.operator.status().is_last_resort(index),
-            is_last_way_to_leader: self.operator.status().last_way_to_leader() == Some(index),
+            is_last_way_to_leader: self.operator.status().last_ways_to_leader().contains(&index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             are_needs_hidden: self.operator.gateways().hides_needs(),
             answers: node.contact != Contact::Lost,

@@ -33,12 +33,10 @@ pub fn margin(status: &Status) -> Option<String> {
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     let may_fail = status.may_fail()?;
     let doubt = doubt_about_unlisted(status);
+    let is_needed_only_as_way = |node: usize| status.remainder(node) == Some(Remainder::NoWayToLeader);
     let sentence = match (may_fail, missing.is_empty()) {
         (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _)
-            if status.last_way_to_leader().and_then(|node| status.remainder(node))
-                == Some(Remainder::NoWayToLeader) =>
-        {
+        (0, _) if status.last_ways_to_leader().into_iter().any(is_needed_only_as_way) => {
             format!("{} {}", with_needed(evidence().next_may_stop, status), problems().may_not_forward)
         }
         (0, _) if doubt.is_some() || status.may_have_cut() || !status.bottleneck().is_empty() => {

@@ -14,6 +14,12 @@ pub struct Claim {
 }
 
 impl Evidence {
+    /// Returns when it has last heard from its leader, if its report says so. It may claim a majority for several heartbeats after that.
+    pub fn heard_leader_at(&self) -> Option<Timestamp> {
+        let (at, report) = self.report.as_ref()?;
+        Some(at.saturating_sub(report.leader_age?))
+    }
+
     /// Returns the newer of what the health check and the report of the node at `index` say.
     pub fn claim(&self, index: usize) -> Claim {
         let Some(facts) = &self.facts else { return Claim::default() };

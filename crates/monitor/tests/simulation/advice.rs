@@ -5,10 +5,10 @@ use monitor::{Bookings, Key, PeerReport, PeerTest, Remedy, Reply};
 use status_record::Kind;
 
 use crate::cluster::Defect::*;
-use crate::cluster::{Class, Cluster, Effect, LUCKY};
+use crate::cluster::{Class, Cluster, Effect};
 use crate::gateway::{Gateway, calendar_ms};
-use crate::observer::Observer;
-use crate::page::Page;
+use crate::observer::{Observer, REFUSED};
+use crate::page::{Page, SECOND};
 use crate::rules::{after, on_bookings, problems};
 
 fn remedies(page: &Page) -> Vec<(Remedy, Vec<usize>)> {
@@ -20,6 +20,40 @@ fn a_leader_that_nobody_reaches_stops_bookings_and_is_to_be_stopped() {
     let page = after(15, &[(0, Firewalled)]);
     assert_eq!((page.status().bookings, remedies(&page)), (Bookings::No, vec![(Remedy::Stop, vec![0])]));
     assert!(!page.gateways[0].status().can_serve);
+}
+
+/// Regression test: its row said "stopped", and the advice was to start it.
+#[test]
+fn a_leader_in_maintenance_that_nobody_reaches_is_to_be_stopped_and_not_to_be_started_again() {
+    let mut page = after(0, &[]);
+    page.gateways[0].out_of_service = vec![0];
+    page.set_maintenance(0, true);
+    page.cluster.defects.push((0, Firewalled));
+    page.pass(25);
+    assert_eq!((remedies(&page), page.status().nodes[0].is_gone()), (vec![(Remedy::Stop, vec![0])], false));
+
+    page.cluster.defects.push((0, Killed));
+    page.pass(15);
+    assert_eq!((page.status().bookings, remedies(&page)), (Bookings::Yes, vec![]));
+}
+
+/// Regression test: with a heartbeat of 3 s, a dead leader "still led", and was to be stopped.
+#[test]
+fn a_leader_still_leads_only_if_its_followers_have_heard_it_long_after_it_was_lost() {
+    for (is_heard, remedy) in [(true, Remedy::Stop), (false, Remedy::Start)] {
+        let mut observer = Observer::settled();
+        observer.nodes[0].failure = REFUSED;
+        for second in 0..15 {
+            observer.let_followers_miss_leader();
+            for node in &mut observer.nodes {
+                if let Reply::Report(report) = &mut node.reply {
+                    report.leader_age = Some(SECOND * if is_heard { 1 } else { second });
+                }
+            }
+            observer.pass(1);
+        }
+        assert_eq!(observer.remedies(), [(remedy, vec![0])]);
+    }
 }
 
 #[test]
@@ -63,34 +97,6 @@ fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarte
     let stop = page.history.open().find(|incident| incident.kind == Kind::Stopped).expect("a stop");
     assert!(stop.began.abs_diff(frozen_ms) <= 3_000, "{} for {frozen_ms}", stop.began);
     assert_eq!(remedies(&page)[0], (Remedy::Restart, vec![0]));
-}
-
-/// Regression test: the leader was taken out of service as a spare, and the one follower that travellers did not reach was elected.
-#[test]
-fn a_node_is_no_spare_if_bookings_may_not_get_to_the_leader_without_it() {
-    let no_reports = Requests(Class::Reports, Effect::Fail, 100);
-    let cases: [(&[_], &[usize], &[usize]); 8] = [
-        (&[(1, Hidden)], &[], &[0]),
-        (&[(1, Erring)], &[], &[0]),
-        (&[(1, Hidden), (0, no_reports)], &[], &[0]),
-        (&[(0, Hidden)], &[3], &[3]),
-        (&[(0, Hidden)], &[2, 3], &[]),
-        (&[(1, Hidden)], &[3], &[]),
-        (&[(1, Killed)], &[], &[]),
-        (&[(1, Late)], &[], &[]),
-    ];
-
-    for (defects, forwarders, needed) in cases {
-        let mut page = Page::open(Cluster::new(7), 1, Timestamp::from_millis(1_000));
-        page.cluster.forwarders = forwarders.to_vec();
-        page.cluster.defects.extend(defects);
-        page.pass(40);
-
-        let truly_needed = page.cluster.nodes().filter(|node| !page.cluster.books(LUCKY, [*node]));
-        assert_eq!(Vec::from_iter(truly_needed), needed, "{defects:?}");
-        assert_eq!(page.status().not_spare(), needed, "{defects:?}");
-        assert_eq!(page.status().may_fail() == Some(0), !needed.is_empty(), "{defects:?}");
-    }
 }
 
 #[test]

@@ -105,8 +105,10 @@ pub struct Cluster {
     pub defects: Vec<(usize, Defect)>,
     /// Its nodes report only that they are up.
     pub is_terse: bool,
-    /// The nodes that pass bookings on to the leader. Other followers fail them.
+    /// The nodes that pass bookings on to the leader. Other followers answer them with 503.
     pub forwarders: Vec<usize>,
+    /// Its reports say which these are.
+    pub tells_forwarding: bool,
     /// Its health checks name the node that has answered.
     pub tells_ids: bool,
     /// What the reports say about further members, which the page does not list.
@@ -123,6 +125,7 @@ impl Cluster {
             defects: Vec::new(),
             is_terse: false,
             forwarders: (0..size).collect(),
+            tells_forwarding: true,
             tells_ids: false,
             unlisted: Vec::new(),
             leader: 0,
@@ -197,7 +200,7 @@ impl Cluster {
         };
 
         let node = self.behind(node);
-        let gets_to_leader = self.links(node, self.leader) && (self.forwarders.contains(&node) || node == self.leader);
+        let gets_to_leader = self.links(node, self.leader) && !self.sends_on(node);
         let can_commit = self.can_lead(self.leader) && self.links(self.leader, node) && gets_to_leader;
         match effects.max_by_key(gravity).unwrap_or(Effect::Delay(10)) {
             Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
@@ -205,11 +208,28 @@ impl Cluster {
         }
     }
 
+    /// Returns whether a node answers a booking by naming the leader.
+    pub fn sends_on(&self, node: usize) -> bool {
+        node != self.leader && !self.forwarders.contains(&node)
+    }
+
     /// Returns whether a client with this `luck` could book in the next second, if these nodes were stopped.
     pub fn books(&self, luck: u8, stopped: impl IntoIterator<Item = usize>) -> bool {
         let mut rest = self.without(stopped);
         rest.advance();
         rest.nodes().any(|node| matches!(rest.answer(node, Request::Booking, 0, luck), Effect::Delay(_)))
+    }
+
+    /// Returns whether a client could book without these nodes, whichever of the others won an election that this causes.
+    pub fn books_whoever_is_elected(&self, stopped: impl IntoIterator<Item = usize>) -> bool {
+        let rest = self.without(stopped);
+        let books_under = |winner: usize| {
+            let mut elected = rest.clone();
+            elected.elect(winner);
+            elected.books(LUCKY, [])
+        };
+        let mut candidates = rest.nodes().filter(|node| rest.leader().is_none() && rest.can_lead(*node));
+        rest.books(LUCKY, []) && candidates.all(books_under)
     }
 
     /// Returns whether there would be a leader without these nodes, whichever follower had been the only one to get the last entry.
@@ -272,7 +292,7 @@ impl Cluster {
             term: Some(term),
             leader: Some(leader),
             quorum: Some(self.claims_quorum(node)),
-            forwards_writes: self.forwarders.contains(&node),
+            forwards_writes: self.tells_forwarding.then(|| self.forwarders.contains(&node)),
             size: self.logs.len() + self.unlisted.len(),
             strangers: self.unlisted.iter().cloned().chain(hidden).collect(),
             tests: known.into_iter().map(test).collect(),

@@ -136,6 +136,7 @@ impl Gateway {
                 let outcome = match effect {
                     Effect::Delay(_) => Outcome::Succeeded,
                     Effect::Hang => Outcome::Unanswered,
+                    Effect::Fail if cluster.sends_on(node) => Outcome::Unavailable,
                     Effect::Refuse | Effect::Fail => Outcome::Failed,
                 };
 

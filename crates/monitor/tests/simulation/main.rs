@@ -28,6 +28,7 @@ mod stand_ins;
 mod story;
 mod trial;
 mod visitors;
+mod ways;
 mod witnesses;
 
 /// With the system's allocator, the stories take much longer.

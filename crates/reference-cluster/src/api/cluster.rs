@@ -130,11 +130,15 @@ async fn elect(State(app): State<App>, _: Admin) -> Result<(StatusCode, Json<Ele
 struct Report {
     #[serde(flatten)]
     view: ClusterView,
+    leader_age_ms: Option<u64>,
     forwards_writes: bool,
 }
 
 async fn view(State(app): State<App>) -> Json<Report> {
-    Json(Report { view: app.cluster_view(), forwards_writes: app.writes == Writes::Forward })
+    let view = app.cluster_view();
+    let follows = view.leader_id.is_some_and(|leader| leader != app.id);
+    let leader_age_ms = app.meters.since_leader_contact().filter(|_| follows).map(|age| age.as_millis() as u64);
+    Json(Report { view, leader_age_ms, forwards_writes: app.writes == Writes::Forward })
 }
 
 impl Node {

@@ -156,6 +156,16 @@ async fn a_node_says_in_its_report_whether_it_forwards_writes() {
 }
 
 #[tokio::test]
+async fn a_follower_says_in_its_report_when_it_has_heard_from_the_leader() {
+    let cluster = cluster().await;
+    let (follower, leader) = (follower(&cluster).await, cluster.wait_for_leader().await.unwrap());
+    for (node, has_age) in [(follower, true), (leader, false)] {
+        let report = login(&cluster, node, "user").await.get("/api/cluster/view").await.unwrap();
+        assert_eq!(report.value()["leaderAgeMs"].is_u64(), has_age);
+    }
+}
+
+#[tokio::test]
 async fn a_follower_in_hint_mode_says_who_leads() {
     let cluster = cluster_with(ClusterOptions { writes: Writes::Hint, ..ClusterOptions::default() }).await;
     let follower = follower(&cluster).await;
