@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
+use super::excuses::fails_own_calls;
 use super::outcomes::{Errand, Outcomes};
 use super::stand_ins::{Need, StandIns};
 use crate::policy::FAILING_IS_FORGOTTEN_AFTER;
@@ -74,8 +75,10 @@ struct Choice {
     is_narrow: bool,
     /// Pages ask these last.
     out_of_service: BTreeSet<usize>,
-    /// The others that run, whatever their problems.
-    in_service: BTreeSet<usize>,
+    /// Those of them that would be fit in service.
+    in_reserve: BTreeSet<usize>,
+    /// The nodes in service that answer this gateway's own requests. What another serves elsewhere is of no use to travellers here.
+    within_reach: BTreeSet<usize>,
 }
 
 impl Reliance {
@@ -123,20 +126,21 @@ impl Reliance {
         let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
         self.remaining.retain(|_, at| is_recent(*at));
 
-        let Choice { is_known, fit, is_narrow, out_of_service, in_service } = &self.choice;
+        let Choice { is_known, fit, is_narrow, out_of_service, in_reserve, within_reach } = &self.choice;
         let Inherited { needs: inherited, ended } = &mut self.inherited;
         inherited.groups.retain(|_| is_recent(*ended) && (!is_known || fit.is_empty()));
         inherited.stand_ins.retain(|&node| {
             let need = |errand| Need { errand, node, failed_at: *ended, answered_at: *ended };
-            is_recent(*ended) && !Errand::ALL.into_iter().all(|errand| need(errand).is_met(in_service, outcomes, now))
+            is_recent(*ended) && !Errand::ALL.into_iter().all(|errand| need(errand).is_met(within_reach, outcomes, now))
         });
 
         let mut needs = inherited.clone();
-        needs.stand_ins.extend(self.stand_ins.review(outcomes, out_of_service, in_service, now));
+        needs.stand_ins.extend(self.stand_ins.review(outcomes, out_of_service, within_reach, now));
         // One that is not fit cannot take the place of another.
         needs.groups.extend(self.remaining.keys().map(|node| BTreeSet::from([*node])));
-        if *is_narrow && !fit.is_empty() && self.used_at.is_some_and(is_recent) {
-            needs.groups.insert(fit.clone());
+        let best = if fit.is_empty() { in_reserve } else { fit };
+        if *is_narrow && !best.is_empty() && self.used_at.is_some_and(is_recent) {
+            needs.groups.insert(best.clone());
         }
         needs
     }
@@ -144,14 +148,20 @@ impl Reliance {
 
 impl Choice {
     fn of(status: &Status) -> Self {
-        let fit: BTreeSet<usize> = (0..status.nodes.len()).filter(|node| is_fit(*node, status)).collect();
+        let (out_of_service, in_service): (BTreeSet<usize>, BTreeSet<usize>) =
+            (0..status.nodes.len()).partition(|node| status.nodes[*node].is_out_of_service());
+        let is_fit = |node: &usize| serves(*node, status) || status.nodes[*node].contact == Contact::Unchecked;
+        let is_within_reach = |node: &usize| status.nodes[*node].answers_all() && !fails_own_calls(*node, status);
+
+        let fit: BTreeSet<usize> = in_service.iter().copied().filter(is_fit).collect();
         let are_few = status.total > 1 && fit.len() < majority(status.size).min(status.total);
         Self {
             is_known: status.is_complete,
             is_narrow: are_few && !(status.is_stopped() && status.reports_quorum),
             fit,
-            out_of_service: BTreeSet::from_iter(status.nodes_where(NodeStatus::is_out_of_service)),
-            in_service: BTreeSet::from_iter(status.nodes_where(|node| node.runs && !node.is_out_of_service())),
+            in_reserve: out_of_service.iter().copied().filter(|node| serves(*node, status)).collect(),
+            out_of_service,
+            within_reach: in_service.into_iter().filter(is_within_reach).collect(),
         }
     }
 
@@ -161,11 +171,10 @@ impl Choice {
     }
 }
 
-fn is_fit(index: usize, status: &Status) -> bool {
+fn serves(index: usize, status: &Status) -> bool {
     let node = &status.nodes[index];
-    let serves = node.is_member
+    node.is_member
         && node.contact.answers_well()
-        && node.problems.iter().all(|problem| problem.key == Key::Slow(index))
-        && status.link_to_leader(index).is_none_or(|(one, other)| status.problem(Key::Link(one, other)).is_none());
-    !node.is_out_of_service() && (serves || node.contact == Contact::Unchecked)
+        && node.problems.iter().chain(&node.excused).all(|problem| problem.key == Key::Slow(index))
+        && status.link_to_leader(index).is_none_or(|(one, other)| status.problem(Key::Link(one, other)).is_none())
 }

@@ -38,12 +38,12 @@ impl StandIns {
         candidate.answered_at = candidate.answered_at.max(began);
     }
 
-    /// Returns the nodes that have stood in for another, and that no node `in_service` has relieved.
+    /// Returns the nodes that have stood in for another, and that none of the `successors` has relieved.
     pub fn review(
         &mut self,
         outcomes: &Outcomes,
         out_of_service: &BTreeSet<usize>,
-        in_service: &BTreeSet<usize>,
+        successors: &BTreeSet<usize>,
         now: Timestamp,
     ) -> BTreeSet<usize> {
         self.0.retain(|_, candidate| now.since(candidate.answered_at) < FAILING_IS_FORGOTTEN_AFTER);
@@ -55,7 +55,7 @@ impl StandIns {
                 outcomes.failures(errand).filter(|(other, all)| *other != node && *all.start() <= answered_at);
             let failed_at = failures.map(|(_, all)| answered_at.min(*all.end())).max().max(candidate.preceding_failure);
             let unmet = failed_at
-                .filter(|&failed_at| !Need { errand, node, failed_at, answered_at }.is_met(in_service, outcomes, now));
+                .filter(|&failed_at| !Need { errand, node, failed_at, answered_at }.is_met(successors, outcomes, now));
             if unmet.is_some() {
                 needed.insert(node);
             }

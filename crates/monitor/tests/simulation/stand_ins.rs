@@ -8,6 +8,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
+use crate::gateway::Gateway;
 use crate::ledger::{blamed_after, keyed, second};
 use crate::page::Page;
 use crate::reads::count;
@@ -212,15 +213,46 @@ fn a_node_that_is_out_of_service_is_a_stand_in_when_it_serves_a_gateway_at_which
     for (defect, troubled) in [Defect::Hidden, Defect::Erring, hanging].into_iter().flat_map(|one| [(one, 1), (one, 2)])
     {
         let mut page = after(0, &[]);
+        page.gateways[0] = Gateway::start(0, &page.cluster, page.now);
         page.gateways[0].out_of_service = vec![2];
         page.is_night = true;
+        page.pass(10);
         page.cluster.defects.extend((0..troubled).map(|node| (node, defect)));
         page.pass(20);
-        assert!(!page.gateways[0].status().is_last_resort(2), "nobody has used it");
+        assert!(!page.gateways[0].status().is_last_resort(2), "nobody has used this gateway");
 
         page.gateways[0].read(&page.cluster, 2, Read::Seats, 0, page.now);
         page.pass(2);
         assert_eq!(page.gateways[0].status().is_last_resort(2), troubled == 2, "{defect:?}");
+    }
+}
+
+/// Regression test: it was "safe to stop" until the next traveller came.
+#[test]
+fn a_node_that_is_out_of_service_is_needed_at_once_when_a_gateway_in_use_loses_all_others_together() {
+    for defect in [Defect::Hidden, Defect::Erring] {
+        let mut page = without_service(&[2]);
+        page.gateways[0].out_of_service = vec![2];
+        page.pass(10);
+        page.is_night = true;
+        page.pass(2);
+        page.cluster.defects.extend([(0, defect), (1, defect)]);
+        page.pass(20);
+        assert!(page.gateways[0].status().is_last_resort(2) && page.status().is_last_resort(2), "{defect:?}");
+    }
+}
+
+/// Regression test: it was "safe to stop", because a node that its gateway did not reach served travellers at another.
+#[test]
+fn a_node_that_fails_the_requests_of_a_gateway_relieves_no_stand_in_there() {
+    for (defect, is_needed) in [(Defect::Late, false), (Defect::Hidden, true), (Defect::Erring, true)] {
+        let page = after(30, &[(1, defect)]);
+        let (mut here, mut there) = (Ledger::default(), Ledger::default());
+        ask(&mut here, &page, 1, ERRANDS[2], (0, false));
+        ask(&mut here, &page, 1, ERRANDS[2], (2, true));
+        ask(&mut there, &page, 2, ERRANDS[2], (1, true));
+        here.hear(&[there.account()], page.status());
+        assert_eq!(needed(&mut here, 3).contains(&2), is_needed, "{defect:?}");
     }
 }
 
