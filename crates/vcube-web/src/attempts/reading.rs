@@ -49,8 +49,8 @@ enum Phase {
 struct Arrival {
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
-    /// The body is that of a success, can be read here, and has yet to show that it is JSON.
-    awaits_json: bool,
+    /// What the body of a success may begin with, if it can be read here and has yet to show that.
+    beginnings: Option<&'static [&'static str]>,
     /// Since when the gateway waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
     /// For how long it has waited for the earlier parts.
@@ -97,7 +97,9 @@ impl Reading {
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         let is_abandoned = matches!(self.phase, Phase::Asked { is_abandoned: true });
         let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
-        let awaits_json = needs_body && !headers.contains_key(CONTENT_ENCODING);
+        // Pages read JSON under any media type, and `null` as an empty list.
+        let beginnings: &[&str] = if self.kind == Step::SignIn { &["{"] } else { &["[", "null"] };
+        let beginnings = (needs_body && !headers.contains_key(CONTENT_ENCODING)).then_some(beginnings);
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
         let media_type = headers::media_type(headers);
@@ -116,7 +118,7 @@ impl Reading {
             500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
-        self.phase = Phase::Arriving(Arrival { outcome, awaits_json, waits_since: None, has_waited: Duration::ZERO });
+        self.phase = Phase::Arriving(Arrival { outcome, beginnings, waits_since: None, has_waited: Duration::ZERO });
     }
 
     /// Takes what has come of waiting for the next part of the body.
@@ -161,21 +163,21 @@ impl Arrival {
 
         match part {
             Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
-            Poll::Ready(None) if self.awaits_json => self.outcome = Some(ReadOutcome::Failed),
-            Poll::Ready(Some(Ok(data))) if self.awaits_json => self.look_at_beginning(data),
+            Poll::Ready(None) if self.beginnings.is_some() => self.outcome = Some(ReadOutcome::Failed),
+            Poll::Ready(Some(Ok(data))) if self.beginnings.is_some() => self.look_at_beginning(data),
             _ => {}
         }
     }
 
-    /// Pages read JSON under any media type, and `null` as an empty list. They can do nothing with a notice such as "Back soon".
+    /// Pages can do nothing with a notice such as "Back soon", or with an error in place of a list.
     fn look_at_beginning(&mut self, data: &[u8]) {
         let is_blank = |byte: &u8| byte.is_ascii_whitespace() || BYTE_ORDER_MARK.contains(byte);
         let Some(start) = data.iter().position(|byte| !is_blank(byte)) else { return };
-        self.awaits_json = false;
+        let beginnings = self.beginnings.take().unwrap_or_default();
 
         let begins_with =
             |beginning: &str| beginning.bytes().zip(&data[start..]).all(|(expected, byte)| expected == *byte);
-        if !["[", "{", "null"].into_iter().any(begins_with) {
+        if !beginnings.iter().copied().any(begins_with) {
             self.outcome = Some(ReadOutcome::Failed);
         }
     }
@@ -376,7 +378,7 @@ mod tests {
 
     /// Regression test: everything was said to work while a proxy cut off the seats.
     #[tokio::test]
-    async fn a_read_has_failed_if_its_body_breaks_off_or_is_no_json() {
+    async fn a_read_has_failed_if_its_body_breaks_off_or_is_no_list() {
         let breaking = async || {
             let parts = futures_util::stream::iter([Ok("["), Err("cut")]);
             Body::from_stream(parts.then(async |part| {
@@ -388,6 +390,7 @@ mod tests {
             (Router::new().fallback(Json([1])), ReadOutcome::Served),
             (Router::new().fallback(Html("Welcome")), ReadOutcome::Failed),
             (Router::new().fallback("no healthy upstream"), ReadOutcome::Failed),
+            (Router::new().fallback(r#"{"error": "upstream unavailable"}"#), ReadOutcome::Failed),
             (Router::new().fallback(""), ReadOutcome::Failed),
             (Router::new().fallback("\n"), ReadOutcome::Failed),
             (Router::new().fallback(StatusCode::NO_CONTENT), ReadOutcome::Served),
