@@ -14,7 +14,7 @@ use crate::operator::clock::ProblemClock;
 use crate::operator::finding::{Finding, findings};
 use crate::operator::severity::Severity;
 use crate::operator::words::advice::{cause, remedy, shown};
-use crate::operator::words::margin::margin;
+use crate::operator::words::margin::{margin, with_needed};
 use crate::operator::words::matrix::sentences;
 use crate::operator::words::summary::{self, after_bookings, explanation, tally};
 use crate::operator::{Operator, use_operator};
@@ -55,7 +55,7 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         // How many nodes may fail says nothing about a machine that also has the last gateway.
         let gateways = operator.gateways();
         if gateways.is_certain() {
-            gateways.advice().to_owned()
+            with_needed(gateways.advice(), now)
         } else {
             format!("{} {}", gateways.advice(), explanation(now))
         }

@@ -360,6 +360,7 @@ impl Driver {
         let (ids, site) = (self.operator.ids(), topology::behind_gateway());
         let observations = shared.observations(&ids, sources.last_booking_ms, browser_ms(api), api.now());
         let trouble = GatewayTrouble {
+            unread: sources.unread(),
             are_records_unreadable: sources.are_unreadable(),
             withholding: records.withheld(),
             full: records.saying(|page| page.is_full),

@@ -29,8 +29,6 @@ pub(crate) struct GatewayTrouble {
     pub without_nodes: Vec<String>,
     /// These are not amiss as far as the gateway that reports can tell.
     pub working: Vec<String>,
-    /// That gateway has lost them, or they reach no node.
-    pub out_of_order: Vec<String>,
     /// Their travellers depend on a few nodes. That is news only if the nodes themselves leave more of a margin.
     pub with_few_nodes: Vec<String>,
     /// They have no connection left for some visitors.
@@ -39,6 +37,8 @@ pub(crate) struct GatewayTrouble {
     pub refusing: Vec<String>,
     /// They list other nodes than the gateway that reports, or the same in another order.
     pub with_other_nodes: Vec<String>,
+    /// The last request for their records has brought none.
+    pub unread: Vec<String>,
     /// None of their records can be read.
     pub are_records_unreadable: bool,
     /// They have given their records before, and now answer with something else.
@@ -54,10 +54,9 @@ pub(crate) struct GatewayTrouble {
 impl GatewayTrouble {
     /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need.
     pub fn hides_needs(&self) -> bool {
-        // One that this browser has lost may well be dead, whereas the others answer.
-        self.lost.iter().any(|origin| self.working.contains(origin))
-            || self.withholding.iter().chain(&self.blocked).any(|origin| !self.out_of_order.contains(origin))
-            || (self.are_records_unreadable && self.lost.is_empty())
+        // One that does not answer this browser may well be dead.
+        self.lost.iter().chain(&self.blocked).any(|origin| self.working.contains(origin))
+            || self.unread.iter().any(|origin| !self.lost.contains(origin))
     }
 
     /// Returns which of `all` gateways to ask about the others, one after the other. The page's `own` origin is the empty one. It
@@ -95,29 +94,20 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
         let unknown = known.without_nodes.iter().filter(|origin| !reach.contains_key(*origin));
         let blind = reach.iter().filter(|(_, reaches_node)| !**reaches_node).map(|(origin, _)| origin);
         let without_nodes = unknown.chain(blind).cloned().collect();
-        return GatewayTrouble {
-            is_asked: true,
-            working: Vec::new(),
-            out_of_order: Vec::new(),
-            without_nodes,
-            ..known
-        };
+        return GatewayTrouble { is_asked: true, working: Vec::new(), without_nodes, ..known };
     };
 
     let mut trouble = GatewayTrouble {
         is_asked: true,
         working: Vec::new(),
-        out_of_order: Vec::new(),
         without_nodes: Vec::new(),
         with_other_nodes: Vec::new(),
         ..known
     };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
-        match gateway["state"].as_str() {
-            Some("up") => trouble.working.push(origin.to_owned()),
-            Some("lost" | "no_node") => trouble.out_of_order.push(origin.to_owned()),
-            _ => {}
+        if gateway["state"] == "up" {
+            trouble.working.push(origin.to_owned());
         }
         if gateway["state"] == "no_node" || (gateway["state"] == "lost" && reach.get(origin) == Some(&false)) {
             trouble.without_nodes.push(origin.to_owned());
@@ -194,15 +184,15 @@ mod tests {
 
     /// Regression test: "safe to stop" below "The gateways’ record cannot be loaded", and beside a gateway that was added later.
     #[test]
-    fn a_gateway_whose_record_is_not_loaded_hides_what_its_travellers_need_unless_it_is_out_of_order() {
-        let withholding = GatewayTrouble { withholding: vec!["b".into()], ..GatewayTrouble::default() };
+    fn a_gateway_whose_record_is_not_loaded_hides_what_its_travellers_need_unless_it_may_be_dead() {
+        let unread = GatewayTrouble { unread: vec!["b".into()], ..GatewayTrouble::default() };
         let blocked = GatewayTrouble { blocked: vec!["b".into()], ..GatewayTrouble::default() };
-        for known in [withholding, blocked] {
+        let dead = GatewayTrouble { lost: vec!["b".into()], ..unread.clone() };
+        for (known, expected) in [(unread, [true; 2]), (blocked, [true, false]), (dead, [true, false])] {
             let hides_needs = |answer: Value| trouble_after(known.clone(), &answer, &BTreeMap::new()).hides_needs();
             let said = |state: &str| json!({ "gateways": [{ "origin": "b", "state": state }] });
-            assert_eq!([Value::Null, said("up"), said("lost")].map(hides_needs), [true, true, false]);
+            assert_eq!([said("up"), said("lost")].map(hides_needs), expected);
         }
-        assert!(GatewayTrouble { are_records_unreadable: true, ..GatewayTrouble::default() }.hides_needs());
     }
 
     #[test]

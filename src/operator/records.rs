@@ -31,6 +31,11 @@ pub(crate) struct Sources {
 }
 
 impl Sources {
+    /// Returns the origins of the gateways that have not given their records.
+    pub fn unread(&self) -> Vec<String> {
+        self.gateways.iter().filter(|(_, storage)| storage.is_none()).map(|(origin, _)| origin.clone()).collect()
+    }
+
     /// Returns whether there are records, and none can be read. Nobody would then hear of bookings that fail.
     pub fn are_unreadable(&self) -> bool {
         !self.gateways.is_empty() && self.gateways.iter().all(|(_, storage)| storage.is_none())

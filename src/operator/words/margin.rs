@@ -59,7 +59,8 @@ pub fn doubt_about_unlisted(status: &Status) -> Option<String> {
     (count > 0).then(|| problems().unlisted_in_doubt.of(count).number(count as u64))
 }
 
-fn with_needed(sentence: &str, status: &Status) -> String {
+/// Returns a `sentence`, followed by the nodes that must not be stopped.
+pub fn with_needed(sentence: &str, status: &Status) -> String {
     let needed = if status.is_checked() { status.indispensable() } else { Vec::new() };
     if needed.is_empty() {
         return sentence.to_owned();
