@@ -193,7 +193,7 @@ texts! {
             "Do not stop it: travellers may depend on it, because another node has failed them.";
         stop_leaves_no_way =
             "Ne l’arrêtez pas\u{a0}: sans lui, les réservations risquent de ne pas parvenir au leader.",
-            "Do not stop it: without it, bookings may not get to the leader.";
+            "Do not stop it: without it, bookings might not get to the leader.";
         stop_changes_nothing =
             "Il ne compte pas dans le quorum en ce moment\u{a0}: son arrêt ne change rien.",
             "It does not count towards the quorum right now: stopping it changes nothing.";

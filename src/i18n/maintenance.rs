@@ -35,13 +35,13 @@ texts! {
         needed = "en maintenance\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
         cut_off = "coupé de la majorité", "cut off from the majority";
-        why_needed = "sans lui, la majorité n’est pas assurée", "a majority is not certain without it";
+        why_needed = "sans lui, les réservations ne sont pas assurées", "bookings are not certain without it";
         why_last_resort =
             "des voyageurs peuvent en dépendre\u{a0}; reconnectez-vous et réservez pour voir si un autre nœud les sert",
             "travellers may depend on it; sign in anew and book to see whether another node serves them";
         why_leader =
             "sans lui, les réservations risquent de ne pas parvenir au leader",
-            "without it, bookings may not get to the leader";
+            "without it, bookings might not get to the leader";
         why_hidden =
             "cette page ne voit pas une passerelle, dont les voyageurs peuvent en dépendre",
             "this page cannot see one gateway, whose travellers may depend on it";

@@ -77,7 +77,7 @@ texts! {
             t("A gateway can count only on {0}.");
         may_not_forward =
             "Rien n’indique que les autres nœuds relaient les réservations à un leader hors de portée des voyageurs.",
-            "The other nodes may not forward bookings to a leader that travellers cannot use.";
+            "The other nodes might not forward bookings to a leader that travellers cannot use.";
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

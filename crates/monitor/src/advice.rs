@@ -162,7 +162,10 @@ impl Status {
         let fails_requests = |node: &usize| self.problem(Key::FailingCalls(*node)).is_some();
         let in_service = self.nodes_where(|node| node.answers() && !node.is_out_of_service());
         let do_all_fail = !in_service.is_empty() && in_service.iter().all(fails_requests);
-        self.is_stopped() || ((self.bookings == Bookings::No || self.has_unserved || do_all_fail) && !is_at_gateway)
+        // A doubt may come from the mistakes of two clients.
+        let lacks_stand_in = self.has_unserved
+            && self.needs.stand_ins.iter().filter_map(|node| self.nodes.get(*node)).any(is_stopped_for_maintenance);
+        self.is_stopped() || ((self.bookings == Bookings::No || lacks_stand_in || do_all_fail) && !is_at_gateway)
     }
 
     fn can_elect(&self) -> bool {
@@ -196,9 +199,6 @@ impl Status {
             (_, Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader) => Remedy::RepairLink,
             (_, Fault::CutOff | Fault::LinkCut { .. }) => Remedy::RepairLink,
             (_, Fault::FailingBookings { at: FailsAt::Gateway, .. }) => Remedy::RepairLink,
-            (_, Fault::FailingBookings { at: FailsAt::Booking, .. }) if self.lacks_way_from_gateway() => {
-                Remedy::RepairLink
-            }
             (_, Fault::FailingCalls(Failing::CallsFromHere)) => Remedy::RepairLink,
             (_, Fault::FailingBookings { .. } | Fault::FailingCalls(_) | Fault::Lagging { .. } | Fault::Slow(_)) => {
                 Remedy::ReadLog

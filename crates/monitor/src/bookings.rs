@@ -35,6 +35,7 @@ use outage::Outage;
 use outcomes::Outcomes;
 pub use outcomes::{Errand, Service};
 use reliance::Reliance;
+pub(crate) use reliance::each_if_out_of_service;
 pub use reliance::{Needs, ReliedOn};
 pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
@@ -168,6 +169,9 @@ impl Ledger {
         self.reliance.follow(status);
 
         let with = |outcome| attempts.iter().filter(move |(_, attempt)| attempt.outcome == outcome);
+        if with(Outcome::Taken).next().is_some() {
+            self.repetitions.note_answer(now);
+        }
         for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome.is_failure()) {
             self.fail(*node, *attempt, status, now);
         }
@@ -427,7 +431,11 @@ impl Ledger {
             Explanation::FailingCalls | Explanation::None => (Some(Row::Unexplained), true),
         };
         // An attempt that hangs ends long after its booking may have succeeded at another node.
-        let row = row.filter(|_| self.succeeded_at <= Some(attempt.began));
+        let is_overtaken = self.succeeded_at > Some(attempt.began);
+        // And a page leaves the other nodes when one has found the seat taken.
+        let may_be_copy =
+            attempt.outcome == Outcome::Abandoned && self.repetitions.last_answer_until(now) > Some(attempt.began);
+        let row = row.filter(|_| !is_overtaken && !may_be_copy);
         if let Some(row) = row {
             self.streak_of(row).fail(attempt, now);
         }

@@ -448,7 +448,6 @@ impl Monitor {
             is_followed: diagnosis.peers.is_followed(node),
             is_parted: self.tracks.is_parted(node, diagnosis),
             reports_quorum: evidence.claim(node).quorum.is_some(),
-            is_missed_somewhere: self.tracks.on_record(node).is_missed_somewhere,
             forwards_writes: evidence.report().and_then(|report| report.forwards_writes),
             is_member: diagnosis.is_member(node),
             runs,

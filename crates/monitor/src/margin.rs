@@ -52,7 +52,7 @@ impl Status {
             Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
             Some(left) => Remainder::Majority(left),
             None if self.tolerance(&self.addresses_of(node)).is_some() => {
-                if !self.is_last_resort(node) && self.last_ways_to_leader().contains(&node) {
+                if self.last_ways_to_leader().contains(&node) {
                     Remainder::NoWayToLeader
                 } else {
                     Remainder::TravellersUnserved
@@ -102,14 +102,16 @@ impl Status {
         self.relied_on.iter().any(|group| group.len() == 1 && group.contains(&node))
     }
 
-    /// Returns the nodes in service that travellers depend on, if that leaves less of a margin than the majority does.
+    /// Returns the nodes in service that travellers depend on, if that leaves less of a margin than the majority does, and the
+    /// observer does not see the reason itself.
     pub fn bottleneck(&self) -> Vec<usize> {
         if self.relied_on.is_empty() {
             return Vec::new();
         }
 
         let tolerance = self.tolerance(&[]);
-        let narrow = self.relied_on.iter().filter(|group| Some(group.len()) <= tolerance);
+        let own = self.ways_to_leader();
+        let narrow = self.relied_on.difference(&own).filter(|group| Some(group.len()) <= tolerance);
         let nodes: BTreeSet<usize> = narrow.flatten().copied().collect();
         nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
     }

@@ -41,8 +41,6 @@ pub struct Recorded {
     pub failures: BTreeMap<usize, FailureReason>,
     /// The nodes that only a gateway reaches to which this page has no way. They are unreachable too.
     pub reached_elsewhere: BTreeSet<usize>,
-    /// The nodes that any gateway misses. Travellers may be unable to go around it.
-    pub missed_somewhere: BTreeSet<usize>,
     /// The nodes that they watch, and whose absence they do not have.
     pub present: BTreeSet<usize>,
     /// The nodes of which none of them gets a report.
@@ -83,7 +81,6 @@ pub(crate) struct OnRecord {
     pub present_at: Option<Timestamp>,
     pub is_unreported: bool,
     pub is_slow: bool,
-    pub is_missed_somewhere: bool,
     pub is_out_of_service: bool,
 }
 
@@ -107,7 +104,6 @@ impl Recorded {
             present_at: self.present.contains(&node).then_some(self.read_at),
             is_unreported: self.unreported.contains(&node),
             is_slow: self.problems.contains_key(&Key::Slow(node)),
-            is_missed_somewhere: self.missed_somewhere.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

@@ -70,6 +70,10 @@ impl Stop<'_> {
             return Finding::Absent;
         }
 
+        if diagnosis.leader().is_some_and(|leader| leader.leads && diagnosis.keeps_bookings_out(leader.node)) {
+            return Finding::Present(Fault::Stopped);
+        }
+
         let has_majority = diagnosis.has_majority();
         let entrances = || diagnosis.witnesses().filter(|node| self.serves(*node));
         let may_be_in_quorum = |node: usize| diagnosis.is_in_quorum(node) != Some(false);

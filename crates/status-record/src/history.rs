@@ -21,8 +21,6 @@ pub struct History {
     pub recurring_in_one_record: BTreeSet<Kind>,
     /// The nodes that all gateways which answer miss now, although they hear that another one reaches them. That is no incident.
     pub reached_elsewhere: BTreeSet<String>,
-    /// The nodes that any of them misses now.
-    pub missed_somewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
     pub relied_on: Vec<Reliance>,
@@ -98,13 +96,11 @@ impl History {
 
         let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
-        let heard = || witnesses.iter().filter(|witness| !witness.is_lost);
-        let missed = heard().map(Witness::missed_only_here);
+        let missed = witnesses.iter().filter(|witness| !witness.is_lost).map(Witness::missed_only_here);
         Self {
             incidents,
             recurring_links,
             recurring_in_one_record: failover::sort::collect(witnesses.iter().flat_map(Witness::recurring_kinds)),
-            missed_somewhere: failover::sort::collect(heard().flat_map(Witness::missed_nodes).cloned()),
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             relied_on,

@@ -7,6 +7,7 @@ use monitor::{
     Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Needs, Observation, Recorded, Scope, Status,
 };
 
+use crate::incident::TOLERANCE_MS;
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{History, Incident, Kind, OPEN, Positions, Reliance, Spans};
@@ -54,16 +55,15 @@ impl History {
             stand_ins: remembered(&self.stand_ins, now_ms).flat_map(listed).collect(),
         };
 
-        // The cause that has come last is the one that travellers meet with now.
+        // The cause that has come last is the one that travellers meet with now. A stop explains the failures that began with it.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
         experience.failures = self
             .open_failures()
-            .max_by_key(|one| one.began)
+            .max_by_key(|one| one.began.saturating_add(if one.kind == Kind::Stopped { TOLERANCE_MS } else { 0 }))
             .filter(|_| is_recent)
             .map(|one| Failures { since: ago(longest_ms), attempts: one.failed_attempts, at: fails_at(one) });
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
-        recorded.missed_somewhere.extend((0..keys.len()).filter(|node| self.missed_somewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
         recorded.scope = self.scope(keys);
         recorded.present.extend(self.present_nodes(keys, now_ms));

@@ -161,13 +161,6 @@ impl Witness {
         of_cluster.filter(|(_, entries)| recurs(entries.iter(), self.heard_at)).map(|(topic, _)| topic.0)
     }
 
-    /// Returns the nodes that it misses now.
-    pub fn missed_nodes(&self) -> impl Iterator<Item = &String> {
-        let absences =
-            self.incidents.values().flatten().filter(|one| matches!(one.kind, Kind::Down | Kind::Unreachable));
-        absences.filter(|one| one.is_open()).flat_map(|one| &one.subject)
-    }
-
     /// Returns the nodes that it misses now, although it hears that another gateway reaches them.
     pub fn missed_only_here(&self) -> BTreeSet<String> {
         let refuted = self.incidents.values().flatten().filter(|one| one.kind.is_of_node() && one.is_refuted);

@@ -53,8 +53,8 @@ impl Evidence {
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
         let why_needed = match (self.is_last_resort, self.is_last_way_to_leader) {
-            (true, _) => text.why_last_resort,
-            (false, true) => text.why_leader,
+            (_, true) => text.why_leader,
+            (true, false) => text.why_last_resort,
             (false, false) => text.why_needed,
         };
         // A node that is cut off does not know of its return.

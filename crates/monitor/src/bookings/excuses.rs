@@ -54,8 +54,11 @@ pub fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool 
 }
 
 /// Returns whether a follower has merely sent a booking on to the leader, or to the next one. That helps only if the gateway reaches it.
+/// One that says that it forwards bookings has failed to.
 pub fn is_sent_on(outcome: Outcome, node: usize, status: &Status) -> bool {
-    outcome == Outcome::Unavailable && status.leading().is_none_or(|leader| leader != node && !is_lost(leader, status))
+    let forwards = status.nodes.get(node).is_some_and(|node| node.forwards_writes == Some(true));
+    outcome == Outcome::Unavailable
+        && status.leading().is_none_or(|leader| leader != node && !forwards && !is_lost(leader, status))
 }
 
 /// During an upgrade, some nodes do and others do not.

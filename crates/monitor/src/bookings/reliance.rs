@@ -1,6 +1,7 @@
 //! Whether travellers depend on nodes that the majority could spare.
 //!
-//! They do if their gateway can count on only a few nodes, or if they fall back on one that is out of service.
+//! They do if their gateway can count on only a few nodes, if only a few get their bookings to the leader, or if they fall back on one
+//! that is out of service.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,8 +39,16 @@ impl Needs {
     pub(crate) fn relied_on(&self, nodes: &[NodeStatus]) -> ReliedOn {
         let counts = |node: &usize| may_run(*node, nodes) && nodes[*node].is_out_of_service();
         let stand_ins = self.stand_ins.iter().copied().filter(counts).map(|node| BTreeSet::from([node]));
-        self.groups.iter().cloned().chain(stand_ins).collect()
+        self.groups.iter().flat_map(|group| each_if_out_of_service(group.clone(), nodes)).chain(stand_ins).collect()
     }
+}
+
+/// Returns a `group`, or one for each of its nodes if all are out of service. They would otherwise all be safe to stop at once.
+pub fn each_if_out_of_service(group: BTreeSet<usize>, nodes: &[NodeStatus]) -> ReliedOn {
+    if group.iter().all(|node| nodes[*node].is_out_of_service()) {
+        return group.into_iter().map(|node| BTreeSet::from([node])).collect();
+    }
+    ReliedOn::from([group])
 }
 
 fn may_run(node: usize, nodes: &[NodeStatus]) -> bool {
@@ -75,10 +84,12 @@ struct Choice {
     is_narrow: bool,
     /// Pages ask these last.
     out_of_service: BTreeSet<usize>,
-    /// Those of them that would be fit in service.
+    /// Those of them that answer.
     in_reserve: BTreeSet<usize>,
     /// The nodes in service that answer this gateway's own requests. What another serves elsewhere is of no use to travellers here.
     within_reach: BTreeSet<usize>,
+    /// The ways to the leader, if they may be lost before the majority is.
+    ways_to_leader: ReliedOn,
 }
 
 impl Reliance {
@@ -126,7 +137,8 @@ impl Reliance {
         let is_recent = |at: Timestamp| now.since(at) < FAILING_IS_FORGOTTEN_AFTER;
         self.remaining.retain(|_, at| is_recent(*at));
 
-        let Choice { is_known, fit, is_narrow, out_of_service, in_reserve, within_reach } = &self.choice;
+        let Choice { is_known, fit, is_narrow, out_of_service, in_reserve, within_reach, ways_to_leader } =
+            &self.choice;
         let Inherited { needs: inherited, ended } = &mut self.inherited;
         inherited.groups.retain(|_| is_recent(*ended) && (!is_known || fit.is_empty()));
         inherited.stand_ins.retain(|&node| {
@@ -138,9 +150,10 @@ impl Reliance {
         needs.stand_ins.extend(self.stand_ins.review(outcomes, out_of_service, within_reach, now));
         // One that is not fit cannot take the place of another.
         needs.groups.extend(self.remaining.keys().map(|node| BTreeSet::from([*node])));
-        let best = if fit.is_empty() { in_reserve } else { fit };
-        if *is_narrow && !best.is_empty() && self.used_at.is_some_and(is_recent) {
-            needs.groups.insert(best.clone());
+        if self.used_at.is_some_and(is_recent) {
+            let best = if fit.is_empty() { in_reserve } else { fit };
+            needs.groups.extend((*is_narrow && !best.is_empty()).then(|| best.clone()));
+            needs.groups.extend(ways_to_leader.iter().cloned());
         }
         needs
     }
@@ -152,6 +165,8 @@ impl Choice {
             (0..status.nodes.len()).partition(|node| status.nodes[*node].is_out_of_service());
         let is_fit = |node: &usize| serves(*node, status) || status.nodes[*node].contact == Contact::Unchecked;
         let is_within_reach = |node: &usize| status.nodes[*node].answers_all() && !fails_own_calls(*node, status);
+        // A page sees by itself that the list lacks a member, which may stay so for good.
+        let is_news = |ways: &BTreeSet<usize>| ways.len() < majority(status.size) && status.unlisted_in_doubt() == 0;
 
         let fit: BTreeSet<usize> = in_service.iter().copied().filter(is_fit).collect();
         let are_few = status.total > 1 && fit.len() < majority(status.size).min(status.total);
@@ -159,9 +174,10 @@ impl Choice {
             is_known: status.is_complete,
             is_narrow: are_few && !(status.is_stopped() && status.reports_quorum),
             fit,
-            in_reserve: out_of_service.iter().copied().filter(|node| serves(*node, status)).collect(),
+            in_reserve: out_of_service.iter().copied().filter(|node| status.nodes[*node].answers()).collect(),
             out_of_service,
             within_reach: in_service.into_iter().filter(is_within_reach).collect(),
+            ways_to_leader: status.ways_to_leader().into_iter().filter(is_news).collect(),
         }
     }
 
@@ -175,6 +191,6 @@ fn serves(index: usize, status: &Status) -> bool {
     let node = &status.nodes[index];
     node.is_member
         && node.contact.answers_well()
-        && node.problems.iter().chain(&node.excused).all(|problem| problem.key == Key::Slow(index))
+        && node.problems.iter().all(|problem| problem.key == Key::Slow(index))
         && status.link_to_leader(index).is_none_or(|(one, other)| status.problem(Key::Link(one, other)).is_none())
 }

@@ -188,3 +188,17 @@ fn bookings_are_in_doubt_if_they_fail_for_one_traveller_here_and_for_one_at_anot
         assert_eq!(ledger.review(second(9)).has_unserved, is_in_doubt);
     }
 }
+
+/// Regression test: "Bookings are failing" in a rush on seats that were taken, because each answer took 3.3 s.
+#[test]
+fn attempts_that_are_left_are_no_failing_bookings_while_others_find_their_seats_taken() {
+    let page = after(0, &[]);
+    for (answer, is_failing) in [(Outcome::Taken, false), (Outcome::Abandoned, true)] {
+        let mut ledger = Ledger::default();
+        for at in 1..40 {
+            let attempts = [(0, answer), (1, Outcome::Abandoned)].map(|(node, outcome)| (node, keyless(at, outcome)));
+            ledger.count(&attempts, page.status(), second(at + 3));
+        }
+        assert_eq!(ledger.review(second(42)).failures.is_some(), is_failing);
+    }
+}

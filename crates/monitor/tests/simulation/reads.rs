@@ -316,6 +316,30 @@ fn a_node_that_is_stopped_for_a_maintenance_is_to_be_started_when_all_others_fai
     }
 }
 
+/// Regression test: two stale tabs brought the order to start a node whose disk was being swapped.
+#[test]
+fn a_doubt_is_a_reason_to_start_a_node_in_maintenance_only_if_it_has_stood_in_for_another() {
+    for has_stood_in in [false, true] {
+        let mut page = after(0, &[]);
+        page.is_night = true;
+        page.gateways[0].out_of_service = vec![2];
+        page.set_maintenance(2, true);
+        if has_stood_in {
+            page.gateways[0].sign_in(0, ReadOutcome::Refused, page.now);
+            page.gateways[0].sign_in(2, ReadOutcome::Served, page.now);
+        }
+        page.pass(10);
+
+        page.cluster.defects.push((2, Killed));
+        for _ in 0..25 {
+            page.gateways[0].sign_in(0, ReadOutcome::Refused, page.now);
+            page.pass(1);
+        }
+        assert!(page.status().has_unserved);
+        assert_eq!(page.status().advice.iter().any(|advice| advice.remedy == Remedy::Start), has_stood_in);
+    }
+}
+
 #[test]
 fn one_client_that_is_refused_or_travellers_who_are_served_at_the_second_node_leave_no_doubt() {
     let page = after(0, &[]);

@@ -36,7 +36,7 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
         (Outcome::Failed, 2, 0, [false; 3]),
         (Outcome::Failed, 2, 1, [true, false, false]),
         (Outcome::Failed, 0, 2, [false; 3]),
-        (Outcome::Unavailable, 2, 2, [false; 3]),
+        (Outcome::Unavailable, 2, 2, [true, true, false]),
     ];
     for (first, taker, next_taker, expected) in cases {
         let mut ledger = Ledger::default();
@@ -52,11 +52,16 @@ fn a_node_out_of_service_that_has_taken_a_failed_booking_is_needed_for_ten_minut
 
 /// Regression test: the only node that forwarded bookings to the leader was "safe to stop".
 #[test]
-fn a_follower_that_sends_a_booking_on_has_failed_it_if_the_gateway_does_not_reach_the_leader() {
-    let page = after(30, &[(0, Defect::Hidden)]);
-    let mut ledger = Ledger::default();
-    blamed_after(&mut ledger, &page, (1, 1), &[(1, Outcome::Unavailable), (2, Outcome::Succeeded)]);
-    assert_eq!(needed(&mut ledger, 2), [2]);
+fn a_follower_that_sends_a_booking_on_has_failed_it_only_if_the_gateway_does_not_reach_the_leader() {
+    for (defects, stand_ins) in [(vec![(0, Defect::Hidden)], vec![2]), (vec![], vec![])] {
+        let mut page = after(0, &[]);
+        (page.cluster.defects, page.cluster.forwarders) = (defects, vec![2]);
+        page.pass(30);
+
+        let mut ledger = Ledger::default();
+        blamed_after(&mut ledger, &page, (1, 1), &[(1, Outcome::Unavailable), (2, Outcome::Succeeded)]);
+        assert_eq!(needed(&mut ledger, 2), stand_ins);
+    }
 }
 
 #[test]
@@ -240,6 +245,23 @@ fn a_node_that_is_out_of_service_is_needed_at_once_when_a_gateway_in_use_loses_a
         page.pass(20);
         assert!(page.gateways[0].status().is_last_resort(2) && page.status().is_last_resort(2), "{defect:?}");
     }
+}
+
+/// Regression test: both were "safe to stop".
+#[test]
+fn each_of_two_nodes_out_of_service_is_needed_if_a_gateway_in_use_has_no_other() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.gateways = [0, 1].map(|gateway| Gateway::start(gateway, &page.cluster, page.now)).into();
+    page.gateways.iter_mut().for_each(|gateway| gateway.out_of_service = vec![3, 4]);
+    [3, 4].into_iter().for_each(|node| page.set_maintenance(node, true));
+    page.pass(15);
+    page.gateways[1].book(&page.cluster, 0, page.now);
+    page.pass(2);
+    assert!(page.status().without(3).is_some());
+
+    page.cluster.defects.extend((0..3).map(|node| (node, Defect::HiddenFrom(1))));
+    page.pass(30);
+    assert_eq!([3, 4].map(|node| page.status().without(node)), [None; 2]);
 }
 
 /// Regression test: it was "safe to stop", because a node that its gateway did not reach served travellers at another.

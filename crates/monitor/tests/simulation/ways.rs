@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Remedy};
+use monitor::{Bookings, Member, Pace, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -85,8 +85,8 @@ fn bookings_survive_the_loss_of_any_spare_whoever_forwards_them_and_whoever_is_e
 fn a_growing_log_confirms_no_bookings_if_no_node_that_is_reached_passes_them_on() {
     let cases: [(&[_], &[usize], _); 3] = [
         (&[(0, Hidden)], &[1], Bookings::Yes),
-        (&[(0, Hidden)], &[], Bookings::Unknown),
-        (&[(0, Hidden), (1, CannotReach(0))], &[1], Bookings::Unknown),
+        (&[(0, Hidden)], &[], Bookings::No),
+        (&[(0, Hidden), (1, CannotReach(0))], &[1], Bookings::No),
     ];
     for (defects, forwarders, bookings) in cases {
         let mut page = watching(&[], forwarders, true, false);
@@ -112,21 +112,55 @@ fn a_maintenance_excuses_an_unreachable_leader_only_if_bookings_are_forwarded_to
     }
 }
 
-/// Regression test: all rows said "healthy", and the advice was to read their logs.
-#[test]
-fn the_leader_is_needed_if_one_of_two_gateways_misses_a_follower_and_the_way_is_to_be_repaired_if_it_misses_the_leader()
-{
-    let mut page = watching(&[], &[], true, false);
-    page.gateways = [0, 1].map(|gateway| Gateway::start(gateway, &page.cluster, page.now)).into();
-    page.cluster.defects.push((4, HiddenFrom(1)));
-    page.pass(40);
-    assert_eq!(page.status().not_spare(), [0]);
-
-    page.cluster.defects = vec![(0, HiddenFrom(1))];
+/// Returns a page of five nodes and two gateways. Travellers book through the second one, unless it `is_idle`.
+fn with_two_gateways(defects: &[(usize, Defect)], forwarders: &[usize], is_idle: bool) -> Page {
+    let mut page = watching(&[], forwarders, true, false);
+    page.gateways.push(Gateway::start(1, &page.cluster, page.now));
     page.is_night = true;
-    for _ in 0..40 {
-        page.gateways[1].book(&page.cluster, 0, page.now);
+    for second in 0..60 {
+        if second == 15 {
+            page.cluster.defects.extend(defects);
+        }
+        page.gateways[usize::from(!is_idle)].book(&page.cluster, 0, page.now);
         page.pass(1);
     }
-    assert!(is_advised(&page, Remedy::RepairLink, &[]));
+    page
+}
+
+#[test]
+fn a_gateway_in_use_needs_the_leader_while_it_misses_a_follower_and_an_idle_one_needs_nothing() {
+    for (is_idle, needed) in [(false, vec![0]), (true, vec![])] {
+        let mut page = with_two_gateways(&[(4, HiddenFrom(1))], &[], is_idle);
+        assert_eq!((page.status().not_spare(), page.status().bottleneck()), (needed.clone(), needed.clone()));
+
+        page.unread_gateway = Some(1);
+        page.pass(30);
+        assert_eq!(page.status().not_spare(), needed, "while this page has no way to it");
+    }
+}
+
+/// Regression test: all rows said "healthy", and the advice was to read their logs.
+#[test]
+fn bookings_stop_at_a_gateway_that_misses_the_leader_if_no_follower_forwards_them() {
+    for is_idle in [false, true] {
+        let page = with_two_gateways(&[(0, HiddenFrom(1))], &[], is_idle);
+        assert_eq!([0, 1].map(|gateway| page.gateways[gateway].status().can_serve), [true, false]);
+        assert_eq!(is_advised(&page, Remedy::RepairLink, &[]), !is_idle);
+    }
+}
+
+/// Regression test: "1 more may fail", and the node was elected that the only forwarder did not reach.
+#[test]
+fn a_follower_is_no_way_to_a_node_that_it_does_not_reach() {
+    let page = watching(&[(4, Hidden), (1, CannotReach(4))], &[1], true, false);
+    assert!(!page.cluster.books_whoever_is_elected([0]));
+    assert_eq!(page.status().not_spare(), [0]);
+}
+
+#[test]
+fn a_list_that_lacks_a_member_makes_the_leader_no_spare_and_leaves_the_page_calm() {
+    let mut page = watching(&[], &[], true, false);
+    page.cluster.unlisted.push(Member { id: "5".into(), is_up: Some(true) });
+    page.pass(100);
+    assert_eq!((page.status().not_spare(), page.status().pace), (vec![0], Pace::Calm));
 }
