@@ -21,10 +21,10 @@ pub struct Peers<'a> {
 impl<'a> Peers<'a> {
     pub fn new(nodes: &'a [Evidence]) -> Self {
         let mut peers = Self { nodes, claims: claims(nodes), reached: by_tests(nodes), followed_at: BTreeMap::new() };
-        for node in 0..nodes.len() {
+        for (node, evidence) in nodes.iter().enumerate() {
             if let Some(leader) = peers.leader_of(node) {
                 let at = peers.followed_at.entry(leader).or_default();
-                *at = nodes[node].heard_leader_at().unwrap_or(peers.claims[node].at).max(*at);
+                *at = evidence.heard_leader_at().unwrap_or(peers.claims[node].at).max(*at);
             }
         }
 
