@@ -57,6 +57,8 @@ const REPAIR_GATEWAY: Advice = Advice { remedy: Remedy::RepairLink, nodes: Vec::
 /// What a remedy may win. The more important comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Stake {
+    /// The way to a leader that the others follow, for lack of which bookings have stopped. No further voter would help.
+    Leader,
     /// A node or a link that the majority lacks, even if the cause has yet to be found.
     Majority,
     /// The good working of nodes that are there.
@@ -66,9 +68,12 @@ enum Stake {
 }
 
 impl Stake {
-    fn of(problem: &Problem, remedy: Remedy, is_stopped: bool) -> Self {
+    fn of(problem: &Problem, remedy: Remedy, status: &Status) -> Self {
+        let is_stopped = status.is_stopped();
+        let is_of_leader = matches!(problem.key, Key::Absent(node) if status.nodes[node].is_followed);
         let is_away = matches!(problem.key, Key::Absent(_) | Key::UnlistedDown | Key::CutOff(_) | Key::Link(..));
         match problem.fault {
+            Fault::Unreachable { .. } if is_of_leader && is_stopped && !status.is_stop_ending() => Self::Leader,
             _ if is_away || remedy == Remedy::Wait => Self::Majority,
             Fault::FailingCalls(Failing::CallsFromHere) if !is_stopped => Self::Sight,
             _ => Self::Service,
@@ -131,7 +136,7 @@ impl Status {
         let mut by_remedy: BTreeMap<(Stake, Remedy), Vec<Problem>> = BTreeMap::new();
         for problem in &self.problems {
             if let Some(remedy) = self.remedy(problem, majority) {
-                by_remedy.entry((Stake::of(problem, remedy, self.is_stopped()), remedy)).or_default().push(*problem);
+                by_remedy.entry((Stake::of(problem, remedy, self), remedy)).or_default().push(*problem);
             }
         }
 
@@ -184,7 +189,7 @@ impl Status {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
             (_, Fault::FailingBookings { at: FailsAt::Read(_), .. }) if majority.is_failing_node_named => return None,
-            (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
+            (_, Fault::Stopped) => return self.remedy_for_stop(majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
             (Key::Absent(node), _) if self.nodes[node].elsewhere.is_reached() && is_cut_off(node) => return None,
             (Key::Unstable(node), _) if self.nodes[node].problems[0].key != problem.key => return None,
@@ -231,8 +236,12 @@ impl Status {
         }
     }
 
-    fn remedy_for_stop(&self, stop: &Problem, majority: Majority) -> Option<Remedy> {
-        if stop.clearing_since.is_some() || self.awaits_election {
+    fn is_stop_ending(&self) -> bool {
+        self.awaits_election || self.problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_some())
+    }
+
+    fn remedy_for_stop(&self, majority: Majority) -> Option<Remedy> {
+        if self.is_stop_ending() {
             return Some(Remedy::Wait);
         }
 

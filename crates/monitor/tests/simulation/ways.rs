@@ -164,3 +164,12 @@ fn a_list_that_lacks_a_member_makes_the_leader_no_spare_and_leaves_the_page_calm
     page.pass(100);
     assert_eq!((page.status().not_spare(), page.status().pace), (vec![0], Pace::Calm));
 }
+
+/// Regression test: "Start node 3" came first, and changed nothing.
+#[test]
+fn the_way_to_the_leader_comes_before_a_dead_follower_if_bookings_have_stopped_for_lack_of_it() {
+    for (forwarders, first) in [(&[][..], Remedy::RepairLink), (&[1], Remedy::Start)] {
+        let page = watching(&[(0, Hidden), (3, Killed)], forwarders, true, false);
+        assert_eq!(page.status().advice[0].remedy, first, "forwarders {forwarders:?}");
+    }
+}
