@@ -26,11 +26,10 @@ use crate::{Bookings, Failing, FailsAt, Failures, Leader, Status};
 pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
 use doubt::Doubt;
-pub(crate) use excuses::has_other_problem;
 use excuses::{
-    Explanation, explanation, fails_own_calls, is_fault_of_node, is_gone, is_lost, is_sent_on, is_stop, nodes_to_try,
-    reports_quorum,
+    Explanation, explanation, is_fault_of_node, is_gone, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum,
 };
+pub(crate) use excuses::{fails_own_calls, has_other_problem};
 use outage::Outage;
 use outcomes::Outcomes;
 pub use outcomes::{Errand, Service};

@@ -24,6 +24,7 @@
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what is known of the cluster and of each node |
 //! | `margin` | what can be spared |
+//! | `usability` | of how much use a node is to travellers |
 //! | `ways` | through which nodes bookings get to the leader |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `bookings::account` | what gateways tell each other about them |
@@ -68,6 +69,7 @@ mod streak;
 mod suspect;
 mod tracks;
 mod unlisted;
+mod usability;
 mod ways;
 
 pub use advice::{Advice, Remedy};

@@ -19,7 +19,9 @@ use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::stop::{Judgement, Stop};
 use crate::tracks::{NodeTracks, Tracks};
-use crate::{Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Sight, Status};
+use crate::{
+    Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, ReliedOn, Sight, Status,
+};
 
 #[derive(Debug)]
 pub struct Monitor {
@@ -270,6 +272,7 @@ impl Monitor {
         let mut status = Status {
             total: nodes.len(),
             relied_on: needs.relied_on(&nodes),
+            ways_to_leader: ReliedOn::new(),
             needs,
             nodes,
             problems,
@@ -304,6 +307,7 @@ impl Monitor {
         };
         status.total -= repeated.saturating_sub(status.unlisted_down());
         status.undecided.extend(diagnosis.unproven_links.iter().map(|&(one, other)| Key::Link(one, other)));
+        status.ways_to_leader = status.find_ways_to_leader();
         status.advice = status.find_advice();
         status
     }

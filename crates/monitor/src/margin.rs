@@ -110,8 +110,7 @@ impl Status {
         }
 
         let tolerance = self.tolerance(&[]);
-        let own = self.ways_to_leader();
-        let narrow = self.relied_on.difference(&own).filter(|group| Some(group.len()) <= tolerance);
+        let narrow = self.relied_on.difference(&self.ways_to_leader).filter(|group| Some(group.len()) <= tolerance);
         let nodes: BTreeSet<usize> = narrow.flatten().copied().collect();
         nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
     }
@@ -119,7 +118,7 @@ impl Status {
     /// Whatever the majority, one node of each group that travellers rely on has to remain.
     fn spares(&self, stopped: &[usize]) -> Option<usize> {
         let mut spares = self.tolerance(stopped)?;
-        for group in self.relied_on.iter().chain(&self.ways_to_leader()) {
+        for group in self.relied_on.iter().chain(&self.ways_to_leader) {
             let remaining = group.iter().filter(|node| !stopped.contains(node)).count();
             spares = spares.min(remaining.checked_sub(1)?);
         }

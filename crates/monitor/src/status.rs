@@ -130,12 +130,6 @@ impl NodeStatus {
         self.is_member && self.contact.answers()
     }
 
-    /// Returns whether it answers every request of the observer, even if slowly.
-    pub(crate) fn answers_all(&self) -> bool {
-        let is_slow = self.problems.iter().chain(&self.excused).any(|problem| matches!(problem.key, Key::Slow(_)));
-        self.answers() && (self.contact.answers_well() || is_slow)
-    }
-
     /// Returns whether it answers neither the observer nor its peers.
     pub fn is_gone(&self) -> bool {
         self.contact == Contact::Lost && !self.runs
@@ -177,6 +171,8 @@ pub struct Status {
     pub needs: Needs,
     /// What follows from that for the nodes that run, whatever the majority.
     pub relied_on: ReliedOn,
+    /// The groups of nodes of which one has to remain, so that bookings get to this leader or the next.
+    pub(crate) ways_to_leader: ReliedOn,
     /// See [`crate::Recorded::was_last_stop_at_gateway`].
     pub(crate) was_last_stop_at_gateway: bool,
     /// A stop has ended, and no booking has shown that yet.

@@ -7,16 +7,17 @@ use std::collections::BTreeSet;
 
 use crate::bookings::each_if_out_of_service;
 use crate::policy::MOST_ASKED;
-use crate::{Key, Problem, ReliedOn, Status};
+use crate::usability::Usability;
+use crate::{ReliedOn, Status};
 
 impl Status {
-    /// Returns the groups of nodes of which one has to remain, so that bookings get to this leader or the next.
-    pub(crate) fn ways_to_leader(&self) -> ReliedOn {
+    pub(crate) fn find_ways_to_leader(&self) -> ReliedOn {
         let Some(leader) = self.leading().filter(|_| self.nodes.len() <= MOST_ASKED) else { return ReliedOn::new() };
+        let is_usable = |node: usize| self.usability(node) >= Usability::Usable;
         let followers = || (0..self.nodes.len()).filter(|node| *node != leader && self.nodes[*node].votes);
-        let unusable: BTreeSet<usize> = followers().filter(|node| !self.is_usable(*node)).collect();
+        let unusable: BTreeSet<usize> = followers().filter(|node| !is_usable(*node)).collect();
         let may_elect_unusable = self.unlisted_in_doubt() > 0 || !unusable.is_empty();
-        if self.is_usable(leader) && !may_elect_unusable {
+        if is_usable(leader) && !may_elect_unusable {
             return ReliedOn::new();
         }
 
@@ -24,7 +25,7 @@ impl Status {
         let forwarders = followers().filter(|node| self.nodes[*node].forwards_writes == Some(true));
         let mut sure: BTreeSet<usize> =
             forwarders.filter(|node| !unusable.contains(node) && is_linked(*node)).collect();
-        sure.extend(self.is_usable(leader).then_some(leader));
+        sure.extend(is_usable(leader).then_some(leader));
         if !sure.is_empty() {
             return each_if_out_of_service(sure, &self.nodes);
         }
@@ -37,15 +38,7 @@ impl Status {
 
     /// Returns the nodes without each of which bookings may not get to the leader.
     pub fn last_ways_to_leader(&self) -> Vec<usize> {
-        self.ways_to_leader().into_iter().filter(|group| group.len() == 1).flatten().collect()
-    }
-
-    /// Returns whether travellers can be expected to get their answers from a node.
-    fn is_usable(&self, index: usize) -> bool {
-        let node = &self.nodes[index];
-        let fails_travellers =
-            |problem: &Problem| matches!(problem.key, Key::Absent(_) | Key::FailingCalls(_) | Key::Unstable(_));
-        node.answers_all() && !node.problems.iter().chain(&node.excused).any(fails_travellers)
+        self.ways_to_leader.iter().filter(|group| group.len() == 1).flatten().copied().collect()
     }
 
     /// Returns the peers to which the link of a node cannot be counted on.

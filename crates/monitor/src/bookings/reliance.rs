@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use super::excuses::fails_own_calls;
 use super::outcomes::{Errand, Outcomes};
 use super::stand_ins::{Need, StandIns};
 use crate::policy::FAILING_IS_FORGOTTEN_AFTER;
 use crate::status::majority;
-use crate::{Contact, Key, NodeStatus, Status};
+use crate::usability::Usability;
+use crate::{Contact, NodeStatus, Status};
 
 /// Groups of nodes. Travellers need at least one node of each group.
 pub type ReliedOn = BTreeSet<BTreeSet<usize>>;
@@ -163,10 +163,12 @@ impl Choice {
     fn of(status: &Status) -> Self {
         let (out_of_service, in_service): (BTreeSet<usize>, BTreeSet<usize>) =
             (0..status.nodes.len()).partition(|node| status.nodes[*node].is_out_of_service());
-        let is_fit = |node: &usize| serves(*node, status) || status.nodes[*node].contact == Contact::Unchecked;
-        let is_within_reach = |node: &usize| status.nodes[*node].answers_all() && !fails_own_calls(*node, status);
+        let is_fit = |node: &usize| {
+            status.usability(*node) == Usability::Fit || status.nodes[*node].contact == Contact::Unchecked
+        };
+        let is_within_reach = |node: &usize| status.usability(*node) >= Usability::WithinReach;
         // A page sees by itself that the list lacks a member, which may stay so for good.
-        let is_news = |ways: &BTreeSet<usize>| ways.len() < majority(status.size) && status.unlisted_in_doubt() == 0;
+        let is_news = |ways: &&BTreeSet<usize>| ways.len() < majority(status.size) && status.unlisted_in_doubt() == 0;
 
         let fit: BTreeSet<usize> = in_service.iter().copied().filter(is_fit).collect();
         let are_few = status.total > 1 && fit.len() < majority(status.size).min(status.total);
@@ -177,7 +179,7 @@ impl Choice {
             in_reserve: out_of_service.iter().copied().filter(|node| status.nodes[*node].answers()).collect(),
             out_of_service,
             within_reach: in_service.into_iter().filter(is_within_reach).collect(),
-            ways_to_leader: status.ways_to_leader().into_iter().filter(is_news).collect(),
+            ways_to_leader: status.ways_to_leader.iter().filter(is_news).cloned().collect(),
         }
     }
 
@@ -185,12 +187,4 @@ impl Choice {
     fn is_exhausted(&self) -> bool {
         self.is_narrow && self.fit.is_empty()
     }
-}
-
-fn serves(index: usize, status: &Status) -> bool {
-    let node = &status.nodes[index];
-    node.is_member
-        && node.contact.answers_well()
-        && node.problems.iter().all(|problem| problem.key == Key::Slow(index))
-        && status.link_to_leader(index).is_none_or(|(one, other)| status.problem(Key::Link(one, other)).is_none())
 }
