@@ -348,6 +348,21 @@ mod tests {
     }
 
     #[test]
+    fn a_sign_in_has_failed_if_its_body_is_no_object() {
+        let mut head = get("/", &[]);
+        head.method = Method::POST;
+        for (body, is_served) in [(" {\"token\"", true), ("[]", false), ("null", false), ("Back soon", false)] {
+            let tally = Arc::default();
+            let mut sign_in =
+                Reading::begin(&head, "/api/auth/login", b"", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
+            sign_in.hear(StatusCode::OK, &HeaderMap::new());
+            sign_in.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
+            drop(sign_in);
+            assert_eq!(locked(&tally).reads[0].outcome == ReadOutcome::Served, is_served, "{body}");
+        }
+    }
+
+    #[test]
     fn sign_ins_to_one_account_are_of_one_order_whatever_their_passwords() {
         let mut head = get("/", &[]);
         head.method = Method::POST;
