@@ -32,8 +32,6 @@ pub struct Observer {
     log: Log,
     attempts: Attempts,
     replays: Replays,
-    /// The gateway turns visitors away, whose requests no ledger sees.
-    pub is_full: bool,
     /// Only the program has one, because it checks the nodes regularly.
     pub record: Option<Record>,
 }
@@ -118,7 +116,6 @@ impl Observer {
             log: Log::default(),
             attempts: Attempts::default(),
             replays: Replays::default(),
-            is_full: false,
             record,
         }
     }
@@ -168,14 +165,15 @@ impl Observer {
         (self.run.reviewed + REVIEW_EVERY).since(clock::now())
     }
 
-    /// Makes a review unless the last one still holds, so that a flood of probes costs little.
-    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling]) {
+    /// Makes a review unless the last one still holds, so that a flood of probes costs little. A gateway that `is_full` turns visitors
+    /// away, whose requests no ledger sees.
+    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling], is_full: impl FnOnce() -> bool) {
         if self.holds_for().is_zero() || !self.status().is_checked() || !self.run.goes_on(nodes, clock::now()) {
-            self.review(nodes, siblings);
+            self.review(nodes, siblings, is_full());
         }
     }
 
-    fn review(&mut self, nodes: &[Node], siblings: &[Sibling]) {
+    fn review(&mut self, nodes: &[Node], siblings: &[Sibling], is_full: bool) {
         let (reviewed, now) = (self.run.reviewed, clock::now());
         let others = Clocks::of_others(siblings, now);
         let has_jumped =
@@ -206,7 +204,7 @@ impl Observer {
         let healths = self.identify(nodes);
         let mut observations = self.run.observe(nodes, &healths, siblings, self.record.as_ref());
         let mut experience = self.run.ledger.review(now);
-        experience.has_unserved |= self.is_full;
+        experience.has_unserved |= is_full;
         observations.push(Observation::Bookings(experience));
         self.run.monitor.handle(observations, now);
 

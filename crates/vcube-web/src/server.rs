@@ -159,8 +159,7 @@ impl Shared {
     pub fn observed(&self) -> (MutexGuard<'_, Observer>, Arc<Responder>) {
         let mut observer = locked(&self.observer);
         let responder = self.responder();
-        observer.is_full = self.places.is_full();
-        observer.review_if_due(&responder.gateway.nodes, &responder.gateway.siblings);
+        observer.review_if_due(&responder.gateway.nodes, &responder.gateway.siblings, || self.places.is_full());
         (observer, responder)
     }
 
