@@ -4,6 +4,9 @@
 //! the leader, either an election is in progress or they name each other in a circle. From then on each further node
 //! is asked after a growing backoff, and its hint is followed at once if it is new. The call continues earlier if a
 //! probe finds the leader.
+//!
+//! A leader that is slow fails its probes just as one that hangs does. So if the others name a node that was given up for its
+//! silence, a write that may run twice is sent there too, while the search goes on.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,8 +16,9 @@ use crate::Failover;
 use crate::call::AttemptReason;
 use crate::ids::NodeId;
 use crate::journal::JournalEvent;
-use crate::outcome::Outcome;
+use crate::outcome::{FailureReason, Outcome};
 use crate::policy::Policy;
+use crate::stats::Class;
 use crate::time::{Timestamp, exponential_backoff};
 
 impl LeaderSearch {
@@ -79,7 +83,28 @@ impl Failover {
             return;
         }
 
+        if let Some(index) = hint.filter(|index| self.may_ask_silent_leader(&call, *index)) {
+            let id = call.id;
+            self.hop(call, from, index, now);
+            let Some(sent) = self.calls.remove(&id) else { return };
+            call = sent;
+        }
         self.pause_search(call, from, next, now);
+    }
+
+    /// The node may hang after all, so it gets one write at a time, and none that would have to wait for a connection.
+    fn may_ask_silent_leader(&self, call: &Call, index: usize) -> bool {
+        let node = &self.nodes[index];
+        let is_silent = matches!(node.health.reason, Some(FailureReason::TimedOut | FailureReason::Silent));
+        let has_write =
+            || self.attempts.values().any(|attempt| attempt.node == node.id && attempt.class == Class::Write);
+
+        call.may_run_twice()
+            && is_silent
+            && !node.is_usable()
+            && !node.identity.is_foreign()
+            && !self.must_wait_for_connection(call, index)
+            && !has_write()
     }
 
     /// Continues a write that a node could not forward to the leader, which has probably just failed. Once every node

@@ -1,6 +1,6 @@
 //! The search for the leader: through hints, the node that applied the last write, elections, and circular hints.
 
-use failover::{Answer, CallFailure, CallSpec, NodeState, Replay, Role};
+use failover::{Answer, CallFailure, CallSpec, NodeState, NodeUrl, Replay, Role};
 
 use crate::world::{Behaviour, World, answered, failure, report, status};
 
@@ -169,4 +169,60 @@ fn a_node_whose_health_checks_fail_too_is_left() {
     assert_eq!(world.last_path(), [0, 1]);
     world.advance(2_000);
     assert_eq!(world.state(0), NodeState::Failed);
+}
+
+/// Returns three nodes at these addresses, of which the followers have named node 0 for so long, while it behaves like this.
+fn with_leader_that(behaviour: Behaviour, address: fn(usize) -> String, for_ms: u64, seed: u64) -> World {
+    let urls: Vec<_> = (0..3).map(|node| NodeUrl::from_normalized(address(node))).collect();
+    let mut world = World::of(&urls, seed, failover::Policy::default());
+    world.advance(100);
+
+    let answer = Answer { status: 503, not_leader: true, leader_url: Some(address(0).into()), ..Answer::default() };
+    world.nodes.fill(Behaviour::WritesAreAnswered(answer));
+    world.nodes[0] = behaviour;
+    world.round();
+    world.advance(for_ms);
+    world
+}
+
+const ADDRESSES: [fn(usize) -> String; 2] =
+    [|node| format!("http://node-{node}"), |node| format!("http://gateway/node/{node}")];
+
+/// Regression test: the leader answered in 2.5 s, and all 51 attempts of a booking went to its followers.
+#[test]
+fn keyed_writes_get_to_a_leader_that_is_too_slow_for_its_health_checks() {
+    for (seed, address) in (0..5).flat_map(|seed| ADDRESSES.map(|address| (seed, address))) {
+        for (after_ms, for_ms) in [1_200, 2_500, 4_500].into_iter().flat_map(|ms| [(ms, 0), (ms, 2_000), (ms, 40_000)])
+        {
+            let mut world = with_leader_that(Behaviour::Answers { after_ms }, address, for_ms, seed);
+            for number in 0..4 {
+                let write = world.run(CallSpec::write(Replay::Keyed));
+                assert!(answered(&write), "seed {seed}, write {number}, {after_ms} ms for {for_ms} ms: {write:?}");
+                world.advance(seed * 1_500);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_leader_that_hangs_gets_one_write_at_a_time_and_keeps_none_from_its_successor() {
+    for address in ADDRESSES {
+        let mut world = with_leader_that(Behaviour::Hangs, address, 5_000, 7);
+        let writes = [(); 6].map(|()| world.submit(CallSpec::write(Replay::Keyed)));
+        world.advance(1_000);
+        assert_eq!(writes.iter().filter(|write| world.path(**write).contains(&0)).count(), 1);
+
+        (1..3).for_each(|node| world.revive(node));
+        world.advance(1_000);
+        assert!(writes.iter().all(|write| world.done.get(write).is_some_and(answered)));
+    }
+}
+
+#[test]
+fn a_leader_that_refuses_connections_gets_no_write_and_a_silent_one_none_without_a_key() {
+    for (behaviour, replay) in [(Behaviour::Refuses, Replay::Keyed), (Behaviour::Hangs, Replay::Once)] {
+        let mut world = with_leader_that(behaviour, ADDRESSES[0], 5_000, 7);
+        assert_eq!(failure(&world.run(CallSpec::write(replay))), Some(CallFailure::NoLeader));
+        assert!(!world.last_path().contains(&0));
+    }
 }

@@ -42,6 +42,8 @@ pub enum Behaviour {
     WritesGet {
         status: u16,
     },
+    /// Reads and health checks are answered, and writes with this.
+    WritesAreAnswered(Answer),
     /// Health checks are answered, but requests are not.
     OnlyHealthAnswers,
     /// Health checks succeed, but requests are answered with 500.
@@ -393,7 +395,12 @@ impl World {
                 let answer = Answer { status, ..Answer::default() };
                 self.schedule(5, attempt, probe, Reply::Answer(answer), None);
             }
-            Behaviour::OnlyReadsAnswered | Behaviour::WritesGet { .. } => self.schedule(20, attempt, probe, ok, report),
+            Behaviour::WritesAreAnswered(answer) if write => {
+                self.schedule(5, attempt, probe, Reply::Answer(answer), None)
+            }
+            Behaviour::OnlyReadsAnswered | Behaviour::WritesGet { .. } | Behaviour::WritesAreAnswered(_) => {
+                self.schedule(20, attempt, probe, ok, report)
+            }
             Behaviour::OnlyHealthIsWell if !probe => {
                 let answer = Answer { status: 500, ..Answer::default() };
                 self.schedule(5, attempt, probe, Reply::Answer(answer), None);
