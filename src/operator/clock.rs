@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use monitor::{Key, NodeStatus, Problem};
-use status_record::{Incident, Kind};
+use status_record::{History, Incident, Kind};
 
 use super::words::incident::lasted;
 use super::words::node::condition;
@@ -43,12 +43,7 @@ impl ProblemClock {
         let nodes: Vec<String> = problem.key.nodes().into_iter().filter_map(id).collect();
 
         let history = self.operator.history();
-        let mut same = history.open().filter(|incident| incident.is_about(Kind::of(problem.fault), &nodes));
-        let found = match problem.key {
-            Key::FailingBookings => history.open_failures().map(|one| (one, one.began)).min_by_key(|(_, at)| *at),
-            _ => same.find_map(|incident| Some((incident, began_for(incident, &nodes)?))),
-        };
-        let Some((incident, began)) = found else {
+        let Some((incident, began)) = beginning(&history, problem, &nodes) else {
             return (api.wall_clock_ms(problem.since) as u64, problem.is_exact);
         };
 
@@ -56,6 +51,17 @@ impl ProblemClock {
             began.max(incident.found_at.unwrap_or(0)).saturating_add_signed(history.ahead_ms.saturating_neg());
         (since_ms, incident.found_at.is_none() && !incident.is_beginning_unseen)
     }
+}
+
+/// Returns the open incident with which a problem of these nodes has begun, and when. Bookings may fail for a while before they are
+/// found to have stopped, which is one outage for travellers.
+fn beginning<'a>(history: &'a History, problem: &Problem, nodes: &[String]) -> Option<(&'a Incident, u64)> {
+    let mut same = history.open().filter(|incident| incident.is_about(Kind::of(problem.fault), nodes));
+    let own = same.find_map(|incident| Some((incident, began_for(incident, nodes)?)));
+    if !matches!(problem.key, Key::Stopped | Key::FailingBookings) {
+        return own;
+    }
+    history.open_failures().map(|one| (one, one.began)).chain(own).min_by_key(|(_, at)| *at)
 }
 
 /// Returns since when an open incident has concerned these nodes; `None` if it no longer does.
@@ -70,9 +76,22 @@ fn began_for(incident: &Incident, nodes: &[String]) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
+    use monitor::Fault;
     use status_record::Period;
 
     use super::*;
+    use crate::operator::examples::problem;
+
+    /// Regression test: "stopped for 12 s" became "stopped for 7 s", while nobody had booked for 18 s.
+    #[test]
+    fn a_stop_counts_from_the_failing_bookings_that_have_led_to_it_and_not_from_ones_that_are_over() {
+        for (ended, began) in [(None, 100), (Some(150), 200)] {
+            let failing = Incident { ended, ..Incident::new(Kind::FailingBookings, Vec::new(), 100) };
+            let incidents = vec![Incident::new(Kind::Stopped, Vec::new(), 200), failing];
+            let history = History { incidents, ..History::default() };
+            assert_eq!(beginning(&history, &problem(Key::Stopped, Fault::Stopped), &[]).unwrap().1, began);
+        }
+    }
 
     #[test]
     fn a_node_that_has_joined_an_incident_is_down_since_its_own_failure() {
