@@ -114,6 +114,9 @@ texts! {
         /// Value: a number of nodes.
         others: Template<1> = t("{0} autres"), t("{0} others");
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
+        needed_as_way: Template<1> =
+            t("N’arrêtez pas {0}, sinon les réservations risquent de ne plus parvenir au leader."),
+            t("Do not stop {0}, or bookings may no longer get to the leader.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
         sole_tester: Template<2> =
             t("Si {0} fonctionne, vérifiez sa liaison avec {1}, le seul à le tester."),

@@ -33,13 +33,19 @@ pub fn margin(status: &Status) -> Option<String> {
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     let may_fail = status.may_fail()?;
     let doubt = doubt_about_unlisted(status);
-    let is_needed_only_as_way = |node: usize| status.remainder(node) == Some(Remainder::NoWayToLeader);
+    let needed = status.indispensable();
+    let is_needed_only_as_way = |node: &usize| status.remainder(*node) == Some(Remainder::NoWayToLeader);
     let sentence = match (may_fail, missing.is_empty()) {
         (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _) if status.last_ways_to_leader().into_iter().any(is_needed_only_as_way) => {
-            format!("{} {}", with_needed(evidence().next_may_stop, status), problems().may_not_forward)
+        (0, _) if !needed.is_empty() && needed.iter().all(is_needed_only_as_way) => {
+            problems().needed_as_way.fill([&with_article(&needed)])
         }
-        (0, _) if doubt.is_some() || status.may_have_cut() || !status.bottleneck().is_empty() => {
+        (0, _)
+            if doubt.is_some()
+                || needed.iter().any(is_needed_only_as_way)
+                || status.may_have_cut()
+                || !status.bottleneck().is_empty() =>
+        {
             with_needed(evidence().next_may_stop, status)
         }
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
@@ -75,6 +81,15 @@ mod tests {
     use super::*;
     use crate::api_service::failover::{Duration, HealthReport, Timestamp};
     use crate::operator::examples::english;
+    use crate::operator::matrix::scene::Scene;
+
+    #[test]
+    fn a_leader_that_is_needed_only_because_an_unreachable_follower_may_succeed_it_takes_one_sentence() {
+        let mut scene = Scene::new(5);
+        scene.reports.remove(&scene.observed[4].url);
+        let words = english(|| margin(&scene.status(|_| 1)).unwrap_or_default());
+        assert_eq!(words, "Do not stop node 0, or bookings may no longer get to the leader.");
+    }
 
     /// Regression test: "If a node fails, bookings stop" was said of three sound nodes behind a load balancer.
     #[test]
