@@ -43,8 +43,8 @@ texts! {
             "sans lui, les réservations risquent de ne pas parvenir au leader",
             "without it, bookings might not get to the leader";
         why_hidden =
-            "cette page ne voit pas une passerelle, dont les voyageurs peuvent en dépendre",
-            "this page cannot see one gateway, whose travellers may depend on it";
+            "cette page ne voit pas une passerelle\u{a0}: si elle fonctionne, ses voyageurs peuvent dépendre de ce nœud",
+            "this page cannot see one gateway: if that runs, its travellers may depend on this node";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",

@@ -362,7 +362,6 @@ impl Driver {
         let trouble = GatewayTrouble {
             unread: sources.unread(),
             are_records_unreadable: sources.are_unreadable(),
-            withholding: records.withheld(),
             full: records.saying(|page| page.is_full),
             refusing: records.saying(|page| page.refuses_pages),
             with_few_nodes: shared.gateways_with_few_nodes(browser_ms(api)),

@@ -27,8 +27,6 @@ pub(crate) struct GatewayTrouble {
     /// This browser cannot reach them.
     pub lost: Vec<String>,
     pub without_nodes: Vec<String>,
-    /// These are not amiss as far as the gateway that reports can tell.
-    pub working: Vec<String>,
     /// Their travellers depend on a few nodes. That is news only if the nodes themselves leave more of a margin.
     pub with_few_nodes: Vec<String>,
     /// They have no connection left for some visitors.
@@ -41,8 +39,6 @@ pub(crate) struct GatewayTrouble {
     pub unread: Vec<String>,
     /// None of their records can be read.
     pub are_records_unreadable: bool,
-    /// They have given their records before, and now answer with something else.
-    pub withholding: Vec<String>,
     /// They were added after the page had opened, whose security policy keeps it from connecting to them.
     pub blocked: Vec<String>,
     /// The ids of the nodes that they have an open incident of, and that this browser's own list lacks.
@@ -52,11 +48,16 @@ pub(crate) struct GatewayTrouble {
 }
 
 impl GatewayTrouble {
-    /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need.
+    /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need. One that nobody
+    /// here reaches looks the same whether it is dead or beyond a partition.
     pub fn hides_needs(&self) -> bool {
-        // One that does not answer this browser may well be dead.
-        self.lost.iter().chain(&self.blocked).any(|origin| self.working.contains(origin))
-            || self.unread.iter().any(|origin| !self.lost.contains(origin))
+        !self.unread.is_empty() || !self.lost.is_empty() || !self.blocked.is_empty()
+    }
+
+    /// Returns those whose records do not load, although this browser reaches them.
+    pub fn withholding(&self) -> Vec<String> {
+        let is_reached = |origin: &&String| !self.lost.contains(origin) && !self.blocked.contains(origin);
+        self.unread.iter().filter(is_reached).cloned().collect()
     }
 
     /// Returns which of `all` gateways to ask about the others, one after the other. The page's `own` origin is the empty one. It
@@ -94,21 +95,13 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
         let unknown = known.without_nodes.iter().filter(|origin| !reach.contains_key(*origin));
         let blind = reach.iter().filter(|(_, reaches_node)| !**reaches_node).map(|(origin, _)| origin);
         let without_nodes = unknown.chain(blind).cloned().collect();
-        return GatewayTrouble { is_asked: true, working: Vec::new(), without_nodes, ..known };
+        return GatewayTrouble { is_asked: true, without_nodes, ..known };
     };
 
-    let mut trouble = GatewayTrouble {
-        is_asked: true,
-        working: Vec::new(),
-        without_nodes: Vec::new(),
-        with_other_nodes: Vec::new(),
-        ..known
-    };
+    let mut trouble =
+        GatewayTrouble { is_asked: true, without_nodes: Vec::new(), with_other_nodes: Vec::new(), ..known };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
-        if gateway["state"] == "up" {
-            trouble.working.push(origin.to_owned());
-        }
         if gateway["state"] == "no_node" || (gateway["state"] == "lost" && reach.get(origin) == Some(&false)) {
             trouble.without_nodes.push(origin.to_owned());
         }
@@ -171,28 +164,21 @@ mod tests {
     use crate::api_service::failover::FailureReason;
     use crate::operator::examples::{well, with_dead};
 
-    /// Regression test: a node was "safe to stop" that the travellers of such a gateway depended on.
+    /// Regression test: a node was "safe to stop" that the travellers of a gateway beyond a partition depended on.
     #[test]
-    fn a_gateway_hides_what_its_travellers_need_if_only_this_browser_has_lost_it() {
-        let hides_needs = |(lost, state): (&str, &str)| {
-            let known = GatewayTrouble { lost: vec![lost.into()], ..GatewayTrouble::default() };
-            let answer = json!({ "gateways": [{ "origin": "b", "state": state }] });
-            trouble_after(known, &answer, &BTreeMap::new()).hides_needs()
-        };
-        assert_eq!([("b", "up"), ("b", "lost"), ("a", "up")].map(hides_needs), [true, false, false]);
-    }
-
-    /// Regression test: "safe to stop" below "The gateways’ record cannot be loaded", and beside a gateway that was added later.
-    #[test]
-    fn a_gateway_whose_record_is_not_loaded_hides_what_its_travellers_need_unless_it_may_be_dead() {
-        let unread = GatewayTrouble { unread: vec!["b".into()], ..GatewayTrouble::default() };
-        let blocked = GatewayTrouble { blocked: vec!["b".into()], ..GatewayTrouble::default() };
-        let dead = GatewayTrouble { lost: vec!["b".into()], ..unread.clone() };
-        for (known, expected) in [(unread, [true; 2]), (blocked, [true, false]), (dead, [true, false])] {
-            let hides_needs = |answer: Value| trouble_after(known.clone(), &answer, &BTreeMap::new()).hides_needs();
-            let said = |state: &str| json!({ "gateways": [{ "origin": "b", "state": state }] });
-            assert_eq!([said("up"), said("lost")].map(hides_needs), expected);
-        }
+    fn a_gateway_that_this_browser_does_not_see_hides_what_its_travellers_need_even_if_the_others_have_lost_it_too() {
+        let (none, one) = (GatewayTrouble::default, || vec!["b".to_owned()]);
+        let cases = [
+            GatewayTrouble { unread: one(), ..none() },
+            GatewayTrouble { blocked: one(), ..none() },
+            GatewayTrouble { lost: one(), ..none() },
+            none(),
+        ];
+        let answer = json!({ "gateways": [{ "origin": "b", "state": "lost" }] });
+        assert_eq!(
+            cases.map(|known| trouble_after(known, &answer, &BTreeMap::new()).hides_needs()),
+            [true, true, true, false]
+        );
     }
 
     #[test]

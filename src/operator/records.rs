@@ -54,8 +54,6 @@ struct Record {
     exists: bool,
     /// It has given one, if only for an earlier list of nodes.
     has_existed: bool,
-    /// It has last answered with something else than a record, which a proxy may do in its place.
-    is_withheld: bool,
     /// It has not answered the last request, or too late to be asked together with the others.
     is_missing: bool,
 }
@@ -80,11 +78,6 @@ impl Records {
 
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
-    }
-
-    /// Returns the origins of those that are withheld.
-    pub fn withheld(&self) -> Vec<String> {
-        self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
     }
 
     /// Returns the origins of the gateways of whose latest pages something is true.
@@ -180,7 +173,7 @@ impl Records {
 
 impl Record {
     const fn at(origin: String) -> Self {
-        Self { origin, replica: None, exists: true, has_existed: false, is_withheld: false, is_missing: false }
+        Self { origin, replica: None, exists: true, has_existed: false, is_missing: false }
     }
 
     async fn load_latest(&mut self, api: ApiService) {
@@ -199,7 +192,6 @@ impl Record {
 
     /// Takes the answer to a request that `took` some time, `during` which the browser's clock showed these times.
     fn take(&mut self, answer: StatusAnswer, took: Duration, during: RangeInclusive<u64>) {
-        self.is_withheld = matches!(answer, StatusAnswer::Unsupported);
         self.is_missing = matches!(answer, StatusAnswer::Silent) || (self.is_missing && took > ANSWER_WITHIN / 2);
         self.has_existed |= matches!(answer, StatusAnswer::Page(..));
         match (answer, &mut self.replica) {

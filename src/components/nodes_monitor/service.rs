@@ -29,7 +29,7 @@ pub(super) struct Evidence {
     pub is_last_way_to_leader: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
-    /// A gateway runs whose record this browser cannot load.
+    /// This browser cannot load the record of a gateway.
     pub are_needs_hidden: bool,
     pub answers: bool,
     /// It does not refuse connections either, so it may be frozen.

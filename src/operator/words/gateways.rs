@@ -26,7 +26,7 @@ impl GatewayTrouble {
             say(text.gateways_refusing, &self.refusing),
             stopped.map(|host| record().stopped_at_gateway.fill([&host])),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
-            say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
+            say(text.gateways_withholding, &self.withholding()).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
             say(text.gateways_blocked, &self.blocked),
             self.problems_elsewhere(),
@@ -68,7 +68,7 @@ impl GatewayTrouble {
     }
 
     fn lacks_record(&self) -> bool {
-        self.are_records_unreadable || !self.withholding.is_empty() || !self.blocked.is_empty()
+        self.are_records_unreadable || !self.withholding().is_empty() || !self.blocked.is_empty()
     }
 
     /// Returns whether there is any besides refused pages. Anybody can bring those about, so they must displace nothing.
@@ -106,7 +106,7 @@ mod tests {
             without_nodes: vec!["https://c".into()],
             with_other_nodes: vec!["https://d".into()],
             are_records_unreadable: true,
-            withholding: vec!["https://e".into()],
+            unread: vec!["https://e".into()],
             ..GatewayTrouble::default()
         }
     }
@@ -124,10 +124,13 @@ mod tests {
     /// Regression test: the page said that everything was working, while bookings failed at that gateway.
     #[test]
     fn a_gateway_that_withholds_its_record_is_named_although_the_others_give_theirs() {
-        let trouble = GatewayTrouble { withholding: vec!["https://b".into()], ..GatewayTrouble::default() };
+        let trouble = GatewayTrouble { unread: vec!["https://b".into()], ..GatewayTrouble::default() };
         let sentence = english(|| trouble.sentence(&well(3)).unwrap_or_default());
         assert_eq!(sentence, "The record of gateway b cannot be loaded.");
-        assert!(trouble.is_the_only_trouble(&well(3)));
+        assert!(trouble.is_the_only_trouble(&well(3)) && trouble.may_hide_failures());
+
+        let lost = GatewayTrouble { lost: trouble.unread.clone(), ..trouble };
+        assert_eq!(english(|| lost.sentence(&well(3)).unwrap_or_default()), "Gateway b cannot be reached.");
     }
 
     /// Regression test: the page said that everything was working, while all bookings failed at a new gateway.
