@@ -163,7 +163,7 @@ impl<'a> Diagnosis<'a> {
     /// Returns whether a booking at this node may get to the leader, which the node may be itself.
     pub fn may_pass_bookings_on(&self, node: usize) -> bool {
         let leader = self.peers.claims[node].leader;
-        let refuses = self.nodes[node].report().is_some_and(|report| report.forwards_writes == Some(false));
+        let refuses = self.nodes[node].forwards_writes == Some(false);
         let is_cut = leader.is_some_and(|leader| self.failing_tests.contains(&(node, leader)));
         leader == Some(node) || !(refuses || is_cut)
     }
@@ -249,6 +249,11 @@ impl<'a> Diagnosis<'a> {
             self.peers.reached[node] == Some(false) && self.quorum_seen.is_some() && !self.peers.is_followed(node);
         let dispute = self.nodes[node].dispute();
         dispute.since.filter(|_| is_missed_by_majority && dispute.verdict.is_reached())
+    }
+
+    /// Returns whether only another gateway reaches a node, and no majority is there to say whether it has rejoined.
+    pub fn may_run_apart(&self, node: usize) -> bool {
+        self.quorum_seen.is_none() && self.nodes[node].dispute().verdict.is_reached()
     }
 
     /// Returns whether the majority goes on without a node that claims to be part of it. Its word may come from a proxy's cache.

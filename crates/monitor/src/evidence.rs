@@ -40,6 +40,8 @@ pub struct Evidence {
     was_foreign: bool,
     dispute: Dispute,
     report: Option<(Timestamp, PeerReport)>,
+    /// By its last report. It is a setting of the node, so a request that fails does not change it.
+    pub forwards_writes: Option<bool>,
     copies: Copies,
     /// Since when the requests for its report have brought none, without counting as failures.
     unreported_since: Option<Timestamp>,
@@ -122,13 +124,13 @@ impl Evidence {
         if !matches!(reply, Reply::Silent) {
             self.replied_at = Some(now);
         }
-        if !matches!(reply, Reply::Report(_)) {
+        if let Reply::Report(report) = &reply {
+            (self.unreported_since, self.forwards_writes) = (None, report.forwards_writes);
+        } else {
             self.missed_at = Some(now);
-        }
-        match reply {
-            Reply::Report(_) => self.unreported_since = None,
-            _ if !is_failure && self.contact.answers() => self.unreported_since = self.unreported_since.or(Some(now)),
-            _ => {}
+            if !is_failure && self.contact.answers() {
+                (self.unreported_since, self.forwards_writes) = (self.unreported_since.or(Some(now)), None);
+            }
         }
         self.was_asked = true;
         self.has_erred = matches!(reply, Reply::Failed);

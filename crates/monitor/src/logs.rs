@@ -2,12 +2,12 @@
 
 use failover::Timestamp;
 
-use crate::NodeFacts;
 use crate::evidence::Evidence;
 use crate::policy::PROGRESS_COUNTS_FOR;
 use crate::problem::Finding;
 use crate::replication::Replication;
 use crate::tracks::Tracks;
+use crate::{Fault, Key, NodeFacts};
 
 #[derive(Debug)]
 pub struct Logs {
@@ -71,7 +71,13 @@ impl Logs {
                 // committed, so anything higher dates from before a restore.
                 let may_lack_goal = tracks.nodes[node].lagging.is_found() && leader.is_none();
                 let goal = if may_lack_goal { self.committed } else { committed };
-                return replication.review(facts, goal.unwrap_or(0), now);
+                // A page that checks every 10 s needs long to find that a node falls behind slowly.
+                return match (replication.review(facts, goal.unwrap_or(0), now), replication.lag()) {
+                    (Finding::Absent, Some(entries @ 1..)) if tracks.is_recorded(Key::Lagging(node)) => {
+                        Finding::Present(Fault::Lagging { entries })
+                    }
+                    (own, _) => own,
+                };
             }
 
             // A node that loses its leader for a moment, again and again, must not gain new time with each.

@@ -340,7 +340,9 @@ impl Monitor {
             let may_fail_too =
                 !self.tracks.experience.failing_nodes.is_empty() && has_other_problem(node, &self.status);
             let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() && !may_fail_too };
-            let serves = serves && !self.evidence[node].has_erred() && !self.evidence[node].has_dropped_out();
+            let evidence = &self.evidence[node];
+            let serves =
+                serves && !(evidence.has_erred() || evidence.has_ceased_to_serve() || evidence.has_dropped_out());
             let gets_to_leader =
                 diagnosis.may_pass_bookings_on(node) && (log_grows || !diagnosis.has_hidden_leader(node));
             serves && diagnosis.is_in_quorum(node) == Some(true) && gets_to_leader
@@ -452,7 +454,7 @@ impl Monitor {
             is_followed: diagnosis.peers.is_followed(node),
             is_parted: self.tracks.is_parted(node, diagnosis),
             reports_quorum: evidence.claim(node).quorum.is_some(),
-            forwards_writes: evidence.report().and_then(|report| report.forwards_writes),
+            forwards_writes: evidence.forwards_writes,
             is_member: diagnosis.is_member(node),
             runs,
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),

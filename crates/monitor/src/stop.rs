@@ -70,8 +70,8 @@ impl Stop<'_> {
             return Finding::Absent;
         }
 
-        if diagnosis.leader().is_some_and(|leader| leader.leads && diagnosis.keeps_bookings_out(leader.node)) {
-            return Finding::Present(Fault::Stopped);
+        if let Some(leader) = diagnosis.leader().filter(|one| one.leads && diagnosis.keeps_bookings_out(one.node)) {
+            return self.without_way_to(leader.node);
         }
 
         let has_majority = diagnosis.has_majority();
@@ -93,6 +93,15 @@ impl Stop<'_> {
 
         // With a majority that runs, this may be an election.
         if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
+    }
+
+    /// Travellers may have a way to a leader that its peers reach, through another gateway. So a page goes by the record.
+    fn without_way_to(&self, leader: usize) -> Finding {
+        let is_watched = self.scope().is_some_and(|scope| scope != Scope::Other);
+        if !is_watched || self.tracks.is_recorded(Key::Stopped) || !self.diagnosis.is_running(leader) {
+            return Finding::Present(Fault::Stopped);
+        }
+        if self.tracks.on_record(leader).is_reached_elsewhere { Finding::Absent } else { Finding::Unknown }
     }
 
     /// A node that serves the page's reads may fail nothing but the requests for its report.

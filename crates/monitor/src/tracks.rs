@@ -107,6 +107,8 @@ impl Tracks {
         if let Some(since) = diagnosis.runs_apart_since(node) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
             tracks.cut_off.backdate(Some(since));
+        } else if tracks.cut_off.is_found() && diagnosis.may_run_apart(node) {
+            tracks.cut_off.update(Key::CutOff(node), Finding::Unknown, now);
         } else {
             // A late answer may date from an election, and an old word of the leader from before it has lost its own majority.
             let of_leader = diagnosis.leader_heard_at.map(|at| now.since(at).min(ANSWERS_WITHIN));

@@ -1,4 +1,4 @@
-//! How bookings get to the leader. Raft may elect any node that votes, also one that travellers cannot use. They then need a follower
+//! How bookings get to the leader. Raft may elect any node that runs, also one that travellers cannot use. They then need a follower
 //! that forwards their bookings.
 //!
 //! Each observer goes by its own requests. A gateway that is in use tells pages the result, as what its travellers rely on.
@@ -8,14 +8,19 @@ use std::collections::BTreeSet;
 use crate::bookings::each_if_out_of_service;
 use crate::policy::MOST_ASKED;
 use crate::usability::Usability;
-use crate::{ReliedOn, Status};
+use crate::{Bookings, Key, NodeStatus, ReliedOn, Status};
 
 impl Status {
     pub(crate) fn find_ways_to_leader(&self) -> ReliedOn {
-        let Some(leader) = self.leading().filter(|_| self.nodes.len() <= MOST_ASKED) else { return ReliedOn::new() };
+        // While bookings succeed, a leader that seems to be down may only be out of sight.
+        let leader = self.leader.filter(|leader| leader.leads || self.bookings == Bookings::Yes);
+        let Some(leader) = leader.map(|leader| leader.node).filter(|_| self.nodes.len() <= MOST_ASKED) else {
+            return ReliedOn::new();
+        };
         let is_usable = |node: usize| self.usability(node) >= Usability::Usable;
         let followers = || (0..self.nodes.len()).filter(|node| *node != leader && self.nodes[*node].votes);
-        let unusable: BTreeSet<usize> = followers().filter(|node| !is_usable(*node)).collect();
+        let candidates = self.nodes_where(may_be_elected).into_iter().filter(|node| *node != leader);
+        let unusable: BTreeSet<usize> = candidates.filter(|node| !is_usable(*node)).collect();
         let may_elect_unusable = self.unlisted_in_doubt() > 0 || !unusable.is_empty();
         if is_usable(leader) && !may_elect_unusable {
             return ReliedOn::new();
@@ -46,4 +51,10 @@ impl Status {
         let own = self.unsound_links().filter(move |(one, other)| [*one, *other].contains(&node));
         own.map(move |(one, other)| if one == node { other } else { one })
     }
+}
+
+/// One that is cut off may be so from this leader alone, and one that keeps failing is expected back.
+fn may_be_elected(node: &NodeStatus) -> bool {
+    let is_unstable = node.problems.iter().chain(&node.excused).any(|problem| matches!(problem.key, Key::Unstable(_)));
+    node.is_member && (!node.is_gone() || is_unstable)
 }

@@ -110,18 +110,24 @@ fn with_edges(time: &Range<u64>, blindness: &Range<u64>, loss: &Incident) -> Ran
 /// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked. One
 /// with bookings of its own need only fall into that time. This needs neither a timeline nor the record of the other, but a timeline
 /// shows whether they have booked only after the stop.
+///
+/// It needs no bookings if it lacks only a node that the peers reach too, which is then a leader that no follower forwards to.
 pub(crate) fn refute_stops(incidents: &mut [Incident]) {
     let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
     let losses: Vec<_> = losses.map(Incident::span).collect();
+    let unreached = incidents.iter().filter(|one| one.is_refuted && one.kind == Kind::Unreachable);
+    let unreached: Vec<_> = unreached.map(|one| (one.subject.clone(), one.span())).collect();
 
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
         let may_have_booked = stop.timeline.is_none() || stop.booked_times().overlaps(narrowed(stop.span()));
+        let is_as_long =
+            |loss: &Range<u64>| loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
         let has_caused_it = |loss: &Range<u64>| {
             let is_within = falls_into(&stop.span(), loss.clone());
-            let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
-            (is_as_long && may_have_booked) || (is_within && stop.impact == Impact::Continued)
+            (is_as_long(loss) && may_have_booked) || (is_within && stop.impact == Impact::Continued)
         };
-        stop.is_refuted = losses.iter().any(has_caused_it);
+        let lacks_only_leader = unreached.iter().any(|(node, loss)| *node == stop.subject && is_as_long(loss));
+        stop.is_refuted = lacks_only_leader || losses.iter().any(has_caused_it);
     }
 }

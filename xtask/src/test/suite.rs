@@ -56,7 +56,7 @@ pub const OF_SERVERS: [(&str, Suite); 2] =
 /// The tests that run alone, by the beginnings of their names: those with a thousand nodes, with constant load or with
 /// several threads, and those in which a busy machine would hide which node is slow, or make a promised time look missed.
 pub const ALONE: [&str; 10] = [
-    "courses::the_monitor_is_true_in_fifty_thousand",
+    "courses::the_monitor_is_true_in_",
     "openapi::performance_tests_generated",
     "research::observer::",
     "failover::scale::",

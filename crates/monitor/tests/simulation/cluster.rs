@@ -181,7 +181,22 @@ impl Cluster {
 
     /// Returns what becomes of a request through a `gateway`; clients use the first one. The lower its `luck`, the more
     /// faults it meets.
-    pub fn answer(&self, node: usize, request: Request, gateway: usize, luck: u8) -> Effect {
+    pub fn answer(&self, address: usize, request: Request, gateway: usize, luck: u8) -> Effect {
+        let node = self.behind(address);
+        let gets_to_leader = self.links(node, self.leader) && !self.sends_on(node);
+        let can_commit = self.can_lead(self.leader) && self.links(self.leader, node) && gets_to_leader;
+        match self.effect_of_defects(address, request, gateway, luck) {
+            Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
+            effect => effect,
+        }
+    }
+
+    /// Returns whether a booking gets as far as a node that answers it by naming the leader.
+    pub fn names_leader(&self, node: usize, gateway: usize, luck: u8) -> bool {
+        self.sends_on(node) && matches!(self.effect_of_defects(node, Request::Booking, gateway, luck), Effect::Delay(_))
+    }
+
+    fn effect_of_defects(&self, node: usize, request: Request, gateway: usize, luck: u8) -> Effect {
         let effects = self.defects.iter().filter(|(of, _)| *of == node).filter_map(|(_, defect)| match *defect {
             Defect::Killed | Defect::Hidden | Defect::Firewalled => Some(Effect::Refuse),
             Defect::HiddenFrom(blind) if blind == gateway => Some(Effect::Refuse),
@@ -198,18 +213,10 @@ impl Cluster {
             Effect::Fail => u64::MAX - 2,
             Effect::Delay(ms) => ms,
         };
-
-        let node = self.behind(node);
-        let gets_to_leader = self.links(node, self.leader) && !self.sends_on(node);
-        let can_commit = self.can_lead(self.leader) && self.links(self.leader, node) && gets_to_leader;
-        match effects.max_by_key(gravity).unwrap_or(Effect::Delay(10)) {
-            Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
-            effect => effect,
-        }
+        effects.max_by_key(gravity).unwrap_or(Effect::Delay(10))
     }
 
-    /// Returns whether a node answers a booking by naming the leader.
-    pub fn sends_on(&self, node: usize) -> bool {
+    fn sends_on(&self, node: usize) -> bool {
         node != self.leader && !self.forwarders.contains(&node)
     }
 
@@ -228,7 +235,8 @@ impl Cluster {
             elected.elect(winner);
             elected.books(LUCKY, [])
         };
-        let mut candidates = rest.nodes().filter(|node| rest.leader().is_none() && rest.can_lead(*node));
+        let may_win = |node: &usize| rest.can_lead(*node) && !rest.has(*node, Defect::Firewalled);
+        let mut candidates = rest.nodes().filter(|node| rest.leader().is_none() && may_win(node));
         rest.books(LUCKY, []) && candidates.all(books_under)
     }
 

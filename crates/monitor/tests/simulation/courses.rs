@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
 use crate::cluster::{Class, Defect, Effect};
-use crate::story::{Course, Fault, Mishap, Story, stories, stories_with_mishaps, terse_stories};
+use crate::story::{Course, Fault, Mishap, Story, stories, stories_with_hints, stories_with_mishaps, terse_stories};
 use crate::trial::tell;
 
 #[test]
@@ -18,6 +18,11 @@ fn the_monitor_is_true_with_a_backend_that_gives_no_reports() {
 }
 
 #[test]
+fn the_monitor_is_true_if_followers_do_not_forward_bookings() {
+    check(stories_with_hints(), 1, 300);
+}
+
+#[test]
 fn the_monitor_is_true_whatever_happens_to_a_gateway() {
     check(stories_with_mishaps(), 1, 300);
 }
@@ -25,13 +30,19 @@ fn the_monitor_is_true_whatever_happens_to_a_gateway() {
 #[test]
 #[ignore = "takes minutes: cargo xtask test --long"]
 fn the_monitor_is_true_in_fifty_thousand_stories() {
-    check_fifty_thousand(stories);
+    check_on_two_threads(stories, 50_000);
 }
 
 #[test]
 #[ignore = "takes minutes: cargo xtask test --long"]
 fn the_monitor_is_true_in_fifty_thousand_stories_with_a_mishap_of_the_gateways() {
-    check_fifty_thousand(stories_with_mishaps);
+    check_on_two_threads(stories_with_mishaps, 50_000);
+}
+
+#[test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+fn the_monitor_is_true_in_twenty_thousand_stories_with_followers_that_do_not_forward() {
+    check_on_two_threads(stories_with_hints, 20_000);
 }
 
 /// Regression test: the failover avoided the only node in reach for its checks, and the page said that bookings had stopped.
@@ -142,10 +153,10 @@ fn a_fault_of_one_class_of_requests_is_one_incident_over_a_restart_of_the_gatewa
     }
 }
 
-fn check_fifty_thousand<Stories: Strategy<Value = Story>>(stories: fn() -> Stories) {
+fn check_on_two_threads<Stories: Strategy<Value = Story>>(stories: fn() -> Stories, cases: u32) {
     std::thread::scope(|scope| {
         for seed in 1..=2 {
-            scope.spawn(move || check(stories(), seed, 25_000));
+            scope.spawn(move || check(stories(), seed, cases / 2));
         }
     });
 }
@@ -172,4 +183,22 @@ fn nodes_that_keep_failing_bookings_have_no_all_clear_while_a_gateway_does_not_h
         let story = Story { size: 5, gateways: 3, is_spread: true, faults, mishap, ..Story::default() };
         assert!(matches!(tell(&story), Ok(())), "{story:?}");
     }
+}
+
+/// Regression test: "One may fail" for 18 s, above a list in which the node was lagging.
+#[test]
+fn a_node_that_the_gateway_finds_lagging_is_no_spare_before_the_page_has_found_that_too() {
+    let defect = Defect::Requests(Class::Checks, Effect::Refuse, 100);
+    let mut faults = Vec::from([0, 1].map(|node| Fault { node, defect, begins: 4, course: Course::Passing(8) }));
+    faults.push(Fault { node: 1, defect: Defect::Trailing, begins: 19, course: Course::Lasting });
+
+    let seed = 4_038_250_048_648_705_804;
+    tell(&Story { size: 3, gateways: 1, hinting: vec![0, 1, 2], seed, faults, ..Story::default() }).expect("all holds");
+}
+
+#[test]
+fn the_only_forwarder_is_no_spare_while_a_leader_that_keeps_dropping_out_seems_to_be_down() {
+    let course = Course::Recurring { on: 18, off: 11 };
+    let faults = vec![Fault { node: 0, defect: Defect::Hidden, begins: 9, course }];
+    tell(&Story { size: 5, gateways: 1, hinting: vec![0, 2, 3, 4], faults, ..Story::default() }).expect("all holds");
 }

@@ -132,11 +132,12 @@ impl Gateway {
             while client.next_attempt < now + SECOND
                 && let Some(node) = client.nodes.pop_front()
             {
-                let effect = cluster.answer(node, Request::Booking, self.number, luck(client.next_attempt, node));
+                let luck = luck(client.next_attempt, node);
+                let effect = cluster.answer(node, Request::Booking, self.number, luck);
                 let outcome = match effect {
                     Effect::Delay(_) => Outcome::Succeeded,
                     Effect::Hang => Outcome::Unanswered,
-                    Effect::Fail if cluster.sends_on(node) => Outcome::Unavailable,
+                    Effect::Fail if cluster.names_leader(node, self.number, luck) => Outcome::Unavailable,
                     Effect::Refuse | Effect::Fail => Outcome::Failed,
                 };
 

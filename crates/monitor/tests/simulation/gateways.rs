@@ -279,3 +279,21 @@ fn a_gateway_doubts_bookings_until_its_record_says_that_they_are_failing() {
     doubts.dedup();
     assert_eq!(doubts, [false, true]);
 }
+
+/// Regression test: the list said that the node "was cut off" for as long as bookings were stopped.
+#[test]
+fn a_node_that_only_another_gateway_reaches_stays_cut_off_when_the_majority_is_lost() {
+    let mut page = after(0, &[]);
+    page.gateways.push(Gateway::start(1, &page.cluster, page.now));
+    page.pass(20);
+    page.cluster.defects.extend([(2, Isolated), (2, HiddenFrom(0)), (0, HiddenFrom(1)), (1, HiddenFrom(1))]);
+    page.pass(30);
+
+    page.cluster.defects.push((1, Killed));
+    page.pass(30);
+    assert!(page.status().is_stopped() && page.history.open().any(|one| one.kind == Kind::CutOff));
+
+    page.cluster.defects.clear();
+    page.pass(30);
+    assert_eq!(page.history.open().count(), 0);
+}

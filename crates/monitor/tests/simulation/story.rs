@@ -11,6 +11,8 @@ pub struct Story {
     pub gateways: usize,
     /// The nodes report only that they are up, like those of an older backend.
     pub is_terse: bool,
+    /// These nodes answer a booking by naming the leader, instead of forwarding it.
+    pub hinting: Vec<usize>,
     /// Travellers reach each node through a gateway of its own, as pages do. Otherwise all use the first one.
     pub is_spread: bool,
     pub seed: u64,
@@ -156,6 +158,7 @@ pub fn stories() -> impl Strategy<Value = Story> {
                 size,
                 gateways,
                 is_terse: false,
+                hinting: Vec::new(),
                 is_spread,
                 seed,
                 faults,
@@ -179,6 +182,23 @@ pub fn terse_stories() -> impl Strategy<Value = Story> {
             };
         }
         Story { is_terse: true, ..story }
+    })
+}
+
+/// Stories in which all followers, or some, do not forward bookings to the leader.
+pub fn stories_with_hints() -> impl Strategy<Value = Story> {
+    // A leader that refuses its checks, and is late with its report, looks unreachable.
+    let looks_unreachable = |story: &Story| {
+        let nodes_with = |is_it: fn(Defect) -> bool| story.faults.iter().filter(move |fault| is_it(fault.defect));
+        nodes_with(|defect| matches!(defect, Defect::Requests(Class::Checks, Effect::Refuse, _))).any(|refusing| {
+            nodes_with(|defect| matches!(defect, Defect::Requests(_, Effect::Delay(_), _)))
+                .any(|late| late.node == refusing.node)
+        })
+    };
+    stories().prop_filter("looks unreachable", move |story| !looks_unreachable(story)).prop_flat_map(|story| {
+        let nodes = Vec::from_iter(0..story.size);
+        let hinting = prop_oneof![Just(nodes.clone()), prop::sample::subsequence(nodes, 1..story.size)];
+        hinting.prop_map(move |hinting| Story { hinting, ..story.clone() })
     })
 }
 

@@ -7,10 +7,12 @@
 //! 5. Without a fault there is no incident, no alert and no doubt.
 //! 6. The record has a stop of bookings only when there was one.
 
+mod remedies;
+
 use std::collections::{BTreeSet, VecDeque};
 
 use failover::Timestamp;
-use monitor::{Advice, Bookings, Key, Remedy, Status};
+use monitor::{Bookings, Key, NodeStatus, Remedy, Status};
 use proptest::prelude::*;
 use status_record::{Incident, Kind};
 
@@ -86,6 +88,7 @@ impl<'a> Trial<'a> {
     fn begin(story: &'a Story) -> Self {
         let mut cluster = Cluster::new(story.size);
         cluster.is_terse = story.is_terse;
+        cluster.forwarders.retain(|node| !story.hinting.contains(node));
         let mut page = Page::open(cluster, story.seed, Timestamp::from_millis(1_000));
         page.gateways = (0..story.gateways).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
         page.is_spread = story.is_spread;
@@ -314,7 +317,19 @@ impl<'a> Trial<'a> {
     fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
         // While bookings are in doubt, there is no margin, and no node is "safe to stop".
         for (who, status) in self.observers().filter(|(_, status)| !status.are_bookings_in_doubt()) {
-            let worst = self.at_its_known_worst(who);
+            let mut worst = self.at_its_known_worst(who);
+            // A leader that fails its own requests interrupts bookings that no follower forwards, whatever is stopped.
+            if !self.story.hinting.is_empty() && !worst.books(LUCKY, []) {
+                continue;
+            }
+
+            // Nobody sees what else will be wrong with a node that is gone.
+            if self.story.is_tangled() {
+                worst
+                    .defects
+                    .extend(status.nodes_where(NodeStatus::is_gone).into_iter().map(|node| (node, Defect::Killed)));
+            }
+
             let may_fail = status.may_fail().unwrap_or(0);
             let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
             for set in 1..1_u32 << self.story.size {
@@ -325,21 +340,9 @@ impl<'a> Trial<'a> {
 
                 let count = set.count_ones() as usize;
                 if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
-                    let goes_on = worst.books(LUCKY, stopped()) && worst.elects_whoever_is_ahead(stopped());
+                    let goes_on = worst.books_whoever_is_elected(stopped()) && worst.elects_whoever_is_ahead(stopped());
                     prop_assert!(goes_on, "2 {who}: {set:b} {}", self.describe(status));
                 }
-            }
-        }
-        Ok(())
-    }
-
-    fn the_first_remedy_makes_nothing_worse(&self) -> Verdict {
-        let worst = self.at_its_worst();
-        for (who, status) in self.observers() {
-            if let Some(Advice { remedy: remedy @ (Remedy::Stop | Remedy::Restart), nodes, .. }) = status.advice.first()
-            {
-                let is_harmful = worst.books(UNLUCKY, []) && !worst.books(LUCKY, nodes.iter().copied());
-                prop_assert!(!is_harmful, "4 {who} harm {remedy:?}: {nodes:?} {}", self.describe(status));
             }
         }
         Ok(())
@@ -411,51 +414,6 @@ impl<'a> Trial<'a> {
             prop_assert!(seen.insert((one.kind, &one.subject)), "3 incidents: {:?} of {:?}", one.kind, one.subject);
         }
         Ok(())
-    }
-
-    /// The operator follows the advice, waits, and follows what is advised then.
-    fn the_remedies_restore_bookings(&mut self) -> Verdict {
-        for _ in 0..8 {
-            if self.at_its_worst().books(LUCKY, []) {
-                return Ok(());
-            }
-
-            for _ in 0..SETTLES_WITHIN {
-                for advice in self.page.status().advice.clone() {
-                    self.carry_out(&advice);
-                }
-                self.pass(1);
-            }
-        }
-
-        let status = self.page.status();
-        let advice: Vec<_> = status.advice.iter().map(|advice| (advice.remedy, &advice.nodes)).collect();
-        Err(TestCaseError::fail(format!("4 no cure: {advice:?} {}", self.describe(status))))
-    }
-
-    /// A remedy mends only what it is meant for.
-    fn carry_out(&mut self, advice: &Advice) {
-        let is_named = |node: usize| advice.nodes.is_empty() || advice.nodes.contains(&node);
-        // Nothing tells these from a dead node. Whoever finds it running checks its network, as the manual says.
-        let leader = self.page.cluster.leader();
-        let looks_dead = |fault: &Fault| {
-            fault.is_on_the_way() && !(fault.defect == Defect::Firewalled && leader == Some(fault.node))
-        };
-        self.faults.retain(|fault| match advice.remedy {
-            Remedy::Start => !is_named(fault.node) || !(fault.defect == Defect::Killed || looks_dead(fault)),
-            Remedy::Restart => !is_named(fault.node) || fault.is_of_network(),
-            Remedy::ReadLog => !is_named(fault.node) || fault.is_of_network() || fault.defect == Defect::Killed,
-            Remedy::RepairLink => {
-                !(fault.ends().into_iter().any(is_named) && (fault.is_of_network() || fault.is_on_the_way()))
-            }
-            Remedy::Unknown => !fault.ends().into_iter().any(is_named),
-            Remedy::Stop | Remedy::CorrectList | Remedy::Wait => true,
-        });
-
-        if advice.remedy == Remedy::Stop {
-            let stop = |node: &usize| Fault { node: *node, defect: Defect::Killed, begins: 0, course: Course::Lasting };
-            self.faults.extend(advice.nodes.iter().map(stop));
-        }
     }
 
     fn all_ends_are_told(&mut self) -> Verdict {

@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Member, Pace, Remedy};
+use monitor::{Bookings, Key, Member, Pace, Remedy, Status};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -171,5 +171,36 @@ fn the_way_to_the_leader_comes_before_a_dead_follower_if_bookings_have_stopped_f
     for (forwarders, first) in [(&[][..], Remedy::RepairLink), (&[1], Remedy::Start)] {
         let page = watching(&[(0, Hidden), (3, Killed)], forwarders, true, false);
         assert_eq!(page.status().advice[0].remedy, first, "forwarders {forwarders:?}");
+    }
+}
+
+/// Regression test: "Bookings stopped" for 37 s of a quiet time, in which the other gateway reached the leader.
+#[test]
+fn a_page_whose_gateway_alone_misses_the_leader_has_no_stop_even_without_the_record_of_the_other() {
+    let mut page = with_two_gateways(&[], &[], true);
+    page.unread_gateway = Some(1);
+    page.cluster.defects.push((0, HiddenFrom(0)));
+    for second in 0..40 {
+        page.pass(1);
+        assert_ne!(page.status().bookings, Bookings::No, "at {second} s");
+    }
+    assert_eq!(page.status().bookings, Bookings::Unknown);
+
+    page.cluster.defects.clear();
+    page.pass(20);
+    assert!(page.load_history().incidents.iter().all(|one| !one.kind.is_of_bookings()));
+}
+
+#[test]
+fn bookings_stay_stopped_when_a_follower_that_does_not_forward_them_fails_its_reports() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.cluster.forwarders.clear();
+    page.cluster.defects.push((0, Hidden));
+    page.pass_until(Status::is_stopped);
+
+    for _ in 0..5 {
+        page.losing.push(2);
+        page.pass(1);
+        assert!(page.status().problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_none()));
     }
 }
