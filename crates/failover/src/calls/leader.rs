@@ -83,13 +83,25 @@ impl Failover {
             return;
         }
 
-        if let Some(index) = hint.filter(|index| self.may_ask_silent_leader(&call, *index)) {
+        if let Some(index) =
+            self.possible_leaders(outcome).into_iter().find(|index| self.may_ask_silent_leader(&call, *index))
+        {
             let id = call.id;
             self.hop(call, from, index, now);
             let Some(sent) = self.calls.remove(&id) else { return };
             call = sent;
         }
         self.pause_search(call, from, next, now);
+    }
+
+    /// Returns the nodes that the answer may mean. One that has never passed a probe has not told its id.
+    fn possible_leaders(&self, outcome: &Outcome) -> Vec<usize> {
+        if let Some(index) = self.hinted_leader(outcome) {
+            return vec![index];
+        }
+
+        let Outcome::NotLeader { leader_id: Some(_), .. } = outcome else { return Vec::new() };
+        (0..self.nodes.len()).filter(|index| self.nodes[*index].reported.node_id().is_none()).collect()
     }
 
     /// The node may hang after all, so it gets one write at a time, and none that would have to wait for a connection.

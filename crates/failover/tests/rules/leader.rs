@@ -204,6 +204,27 @@ fn keyed_writes_get_to_a_leader_that_is_too_slow_for_its_health_checks() {
     }
 }
 
+/// Regression test: behind a gateway, only the id says which node is meant, and a page that had just opened did not know it.
+#[test]
+fn a_slow_leader_that_has_never_told_its_id_is_found_among_the_silent_nodes() {
+    for (count, seed) in [3, 5].into_iter().flat_map(|count| (0..5).map(move |seed| (count, seed))) {
+        let urls: Vec<_> = (0..count).map(|node| NodeUrl::from_normalized(ADDRESSES[1](node))).collect();
+        let mut world = World::before_the_first_check(&urls, seed, failover::Policy::default());
+        world.reports = (0..count).map(|node| Some(report(node as u64, Role::Follower, 1, 2))).collect();
+
+        let answer = Answer { status: 503, not_leader: true, leader_id: Some("2".into()), ..Answer::default() };
+        world.nodes.fill(Behaviour::WritesAreAnswered(answer));
+        world.nodes[2] = Behaviour::Answers { after_ms: 2_500 };
+        if count == 5 {
+            world.nodes[1] = Behaviour::Hangs;
+        }
+        world.advance(seed * 1_000);
+
+        let write = world.run(CallSpec::write(Replay::Keyed));
+        assert!(answered(&write), "{count} nodes, seed {seed}: {write:?}");
+    }
+}
+
 #[test]
 fn a_leader_that_hangs_gets_one_write_at_a_time_and_keeps_none_from_its_successor() {
     for address in ADDRESSES {
