@@ -121,13 +121,16 @@ pub(crate) fn refute_stops(incidents: &mut [Incident]) {
     for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
         let Range { start, end } = stop.span();
         let may_have_booked = stop.timeline.is_none() || stop.booked_times().overlaps(narrowed(stop.span()));
-        let is_as_long =
-            |loss: &Range<u64>| loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
         let has_caused_it = |loss: &Range<u64>| {
             let is_within = falls_into(&stop.span(), loss.clone());
-            (is_as_long(loss) && may_have_booked) || (is_within && stop.impact == Impact::Continued)
+            let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
+            (is_as_long && may_have_booked) || (is_within && stop.impact == Impact::Continued)
         };
-        let lacks_only_leader = unreached.iter().any(|(node, loss)| *node == stop.subject && is_as_long(loss));
+        let lacks_only_leader = unreached.iter().any(|(node, loss)| {
+            *node == stop.subject
+                && loss.start.abs_diff(start) <= FOLLOWS_WITHIN_MS
+                && falls_into(&stop.span(), loss.clone())
+        });
         stop.is_refuted = lacks_only_leader || losses.iter().any(has_caused_it);
     }
 }

@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::merge::merge;
-use crate::witness::{Witness, widened};
+use crate::witness::{FOLLOWS_WITHIN_MS, Witness, falls_into, widened};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Period, Replica, Source, Spans, disproof, outdated};
 
 /// Its times are those of the middle one of the gateways' clocks.
@@ -85,6 +85,7 @@ impl History {
         incidents.retain(|one| one.span().end >= if one.kind.is_of_bookings() { notable_from } else { complete_from });
         // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
+        forget_first_signs_of_stops(&mut incidents);
 
         let (mut relied_on, mut stand_ins) = (Vec::new(), Vec::new());
         for (replica, witness) in replicas.iter().zip(&witnesses) {
@@ -308,6 +309,15 @@ fn absorb(shared: &mut Incident, own: Incident) {
     shared.requests.longest_ms = shared.requests.longest_ms.max(own.requests.longest_ms);
     shared.by = own.by.or(shared.by.take());
     shared.reason = own.reason.or(shared.reason.take());
+}
+
+/// Bookings may count as failing before a gateway has found their stop. If they begin and end with that, they are the same outage.
+fn forget_first_signs_of_stops(all: &mut Vec<Incident>) {
+    let stops: Vec<_> = all.iter().filter(|one| one.kind == Kind::Stopped).map(Incident::span).collect();
+    let is_same = |failures: &Incident, stop: &Range<u64>| {
+        failures.began <= stop.start.saturating_add(FOLLOWS_WITHIN_MS) && falls_into(&failures.span(), stop.clone())
+    };
+    all.retain(|one| one.kind != Kind::FailingBookings || !stops.iter().any(|stop| is_same(one, stop)));
 }
 
 /// A node is not down and unreachable at once. The browser and the gateways do not find its death at the same time.

@@ -7,7 +7,6 @@ use monitor::{
     Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Needs, Observation, Recorded, Scope, Status,
 };
 
-use crate::incident::TOLERANCE_MS;
 use crate::recurrence::recurs;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{History, Incident, Kind, OPEN, Positions, Reliance, Spans};
@@ -55,11 +54,11 @@ impl History {
             stand_ins: remembered(&self.stand_ins, now_ms).flat_map(listed).collect(),
         };
 
-        // The cause that has come last is the one that travellers meet with now. A stop explains the failures that began with it.
+        // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);
         experience.failures = self
             .open_failures()
-            .max_by_key(|one| one.began.saturating_add(if one.kind == Kind::Stopped { TOLERANCE_MS } else { 0 }))
+            .max_by_key(|one| one.began)
             .filter(|_| is_recent)
             .map(|one| Failures { since: ago(longest_ms), attempts: one.failed_attempts, at: fails_at(one) });
 

@@ -136,6 +136,29 @@ fn what_a_gateway_has_heard_refuted_is_not_listed_even_without_the_record_of_the
     assert_eq!(facts(&[&blind(same, true), &gateway(&[(Watched, 1, NOW), shorter])]), [shorter]);
 }
 
+#[test]
+fn a_stop_that_begins_with_the_loss_of_a_leader_that_another_gateway_reaches_needs_no_booking_to_be_refuted() {
+    let listed = |stop: Fact, missing: &[usize]| {
+        let mut page = page(&[(Watched, 1, NOW), (Unreachable, 100, 200), stop], 0);
+        (page.ended[0].refuted, page.ended[1].nodes) = (true, missing.to_vec());
+        facts(&[&of_page(page)])
+    };
+    let (first, later) = ((Stopped, 101, 150), (Stopped, 150, 199));
+
+    assert_eq!(listed(first, &[1]), []);
+    assert_eq!(listed(first, &[1, 2]), [first], "the majority may be lost");
+    assert_eq!(listed(later, &[1]), [later], "it had another cause");
+}
+
+/// Regression test: one outage of 40 s was listed as failing and as stopped.
+#[test]
+fn failing_bookings_that_begin_and_end_with_a_stop_are_not_listed_beside_it() {
+    for (began, ended, is_listed) in [(99, 141, false), (101, 105, false), (80, 141, true), (101, 170, true)] {
+        let only = gateway(&[(Watched, 1, NOW), (Stopped, 100, 140), (FailingBookings, began, ended)]);
+        assert_eq!(facts(&[&only]).len(), 1 + usize::from(is_listed), "from {began} to {ended}");
+    }
+}
+
 /// Regression test: a spare gateway was off, and the bookings before and after a stop hid it.
 #[test]
 fn a_stop_is_not_refuted_by_the_bookings_during_the_outage_of_a_third_gateway() {
