@@ -10,7 +10,7 @@ use crate::policy::{
     CONFIRMED_AFTER, DISPUTED_FOR, GATEWAY_FINDS_WITHIN, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, RECORD_ARRIVES_WITHIN,
 };
 use crate::tracks::Tracks;
-use crate::{Failing, Fault, Key, Problem};
+use crate::{Elsewhere, Failing, Fault, Key, Problem};
 
 #[derive(Debug, Default)]
 pub struct Confirmation {
@@ -54,9 +54,16 @@ impl Confirmation {
             Key::FailingCalls(node) if may_fail_on_the_way(node, problem.fault, diagnosis) => {
                 GATEWAY_FINDS_WITHIN + RECORD_ARRIVES_WITHIN
             }
+            Key::Stopped if may_be_own_way(diagnosis) => HEARSAY_ARRIVES_WITHIN,
             _ => least,
         }
     }
+}
+
+/// Another gateway may be about to turn out to reach the leader that this one has lost.
+fn may_be_own_way(diagnosis: &Diagnosis<'_>) -> bool {
+    let leader = diagnosis.leader().filter(|leader| leader.leads);
+    leader.is_some_and(|leader| diagnosis.evidence()[leader.node].dispute().verdict == Elsewhere::Claimed)
 }
 
 /// The gateways are about to show whether they get the report that a page does not, which has another remedy.

@@ -216,7 +216,8 @@ impl Evidence {
         let is_claimed = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
         self.dispute = match contact {
             Contact::Lost if is_claimed => self.dispute.continued(self.contact_since, now),
-            Contact::Lost if on_record.is_reached_elsewhere => Dispute { since: None, verdict: Elsewhere::Reached },
+            Contact::Lost if on_record.is_reached_elsewhere => self.dispute.recorded(),
+            Contact::Lost => self.dispute.unclaimed(now),
             _ => Dispute::default(),
         };
     }

@@ -95,13 +95,11 @@ impl Stop<'_> {
         if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
     }
 
-    /// Travellers may have a way to a leader that its peers reach, through another gateway. So a page goes by the record.
+    /// Travellers may have a way to a leader that its peers reach. Only a gateway is on their way, so a page goes by the record.
     fn without_way_to(&self, leader: usize) -> Finding {
-        let is_watched = self.scope().is_some_and(|scope| scope != Scope::Other);
-        if !is_watched || self.tracks.is_recorded(Key::Stopped) || !self.diagnosis.is_running(leader) {
-            return Finding::Present(Fault::Stopped);
-        }
-        if self.tracks.on_record(leader).is_reached_elsewhere { Finding::Absent } else { Finding::Unknown }
+        let is_gateway = self.diagnosis.evidence()[leader].facts().is_some_and(|facts| facts.is_of_gateway);
+        let has_nobody_a_way = !self.diagnosis.is_running(leader) || self.tracks.is_recorded(Key::Stopped);
+        Finding::present_if(is_gateway || has_nobody_a_way, Fault::Stopped)
     }
 
     /// A node that serves the page's reads may fail nothing but the requests for its report.
@@ -171,11 +169,12 @@ impl Stop<'_> {
         self.tracks.is_recorded(Key::Stopped) && (self.diagnosis.is_intercepted || is_undecided)
     }
 
-    /// Returns whether a booking of this time was made after the last node had failed.
+    /// Returns whether a booking of this time was made after the last node had failed, also at the gateways that had still reached it.
     fn follows_failures(&self, booked_at: Timestamp) -> bool {
         let silent = self.diagnosis.evidence().iter().filter(|node| !node.contact().answers());
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
-        let failed_at = silent.map(Evidence::contact_since).chain(errors).fold(self.lookout.sighted, Timestamp::max);
+        let losses = silent.map(|node| node.contact_since().max(node.dispute().ended));
+        let failed_at = losses.chain(errors).fold(self.lookout.sighted, Timestamp::max);
         booked_at > failed_at + BOOKING_TAKES
     }
 

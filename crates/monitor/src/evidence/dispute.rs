@@ -29,6 +29,8 @@ pub struct Dispute {
     /// Since when a gateway has heard that another one reaches the node. A page is told only the verdict.
     pub since: Option<Timestamp>,
     pub verdict: Elsewhere,
+    /// When the gateways that had gone on reaching it have ceased to, or to be heard.
+    pub ended: Timestamp,
 }
 
 impl Dispute {
@@ -42,6 +44,16 @@ impl Dispute {
         } else {
             Elsewhere::Reached
         };
-        Self { since: Some(since), verdict }
+        Self { since: Some(since), verdict, ..self }
+    }
+
+    /// Returns the state for a node that another gateway reaches according to the record.
+    pub fn recorded(self) -> Self {
+        Self { since: None, verdict: Elsewhere::Reached, ..self }
+    }
+
+    /// Returns the state `now` for a lost node that no gateway claims to reach.
+    pub fn unclaimed(self, now: Timestamp) -> Self {
+        Self { ended: if self.verdict.is_reached() { now } else { self.ended }, ..Self::default() }
     }
 }

@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Key, Member, Pace, Remedy, Status};
+use monitor::{Bookings, Member, Pace, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -182,25 +182,38 @@ fn a_page_whose_gateway_alone_misses_the_leader_has_no_stop_even_without_the_rec
     page.cluster.defects.push((0, HiddenFrom(0)));
     for second in 0..40 {
         page.pass(1);
+        page.read_records();
         assert_ne!(page.status().bookings, Bookings::No, "at {second} s");
     }
     assert_eq!(page.status().bookings, Bookings::Unknown);
 
-    page.cluster.defects.clear();
+    page.gateways[1].book(&page.cluster, 0, page.now);
     page.pass(20);
     assert!(page.load_history().incidents.iter().all(|one| !one.kind.is_of_bookings()));
 }
 
+/// Regression test: "Bookings stopped" for 33 s, in which everybody but the administrator reached the leader.
 #[test]
-fn bookings_stay_stopped_when_a_follower_that_does_not_forward_them_fails_its_reports() {
+fn a_page_without_a_gateway_that_misses_the_leader_neither_finds_a_stop_nor_confirms_bookings() {
     let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
     page.cluster.forwarders.clear();
     page.cluster.defects.push((0, Hidden));
-    page.pass_until(Status::is_stopped);
-
-    for _ in 0..5 {
-        page.losing.push(2);
+    for second in 0..40 {
+        // What a follower has said about forwarding outlasts a report that is lost.
+        page.losing.extend((second == 30).then_some(2));
         page.pass(1);
-        assert!(page.status().problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_none()));
+        assert!(second < 10 || page.status().bookings == Bookings::Unknown, "at {second} s");
     }
+    assert!(is_advised(&page, Remedy::RepairLink, &[0]));
+}
+
+/// Regression test: on a quiet site, the last booking through that gateway went on disproving the stop.
+#[test]
+fn bookings_stop_with_the_last_gateway_that_reaches_the_leader() {
+    let mut page = with_two_gateways(&[(0, HiddenFrom(0))], &[], false);
+    assert_ne!(page.status().bookings, Bookings::No);
+
+    page.gateways[1].is_running = false;
+    page.pass(15);
+    assert!(page.status().is_stopped());
 }
