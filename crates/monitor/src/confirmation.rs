@@ -10,7 +10,7 @@ use crate::policy::{
     CONFIRMED_AFTER, DISPUTED_FOR, GATEWAY_FINDS_WITHIN, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, RECORD_ARRIVES_WITHIN,
 };
 use crate::tracks::Tracks;
-use crate::{Elsewhere, Failing, Fault, Key, Problem};
+use crate::{Failing, Fault, Key, Problem};
 
 #[derive(Debug, Default)]
 pub struct Confirmation {
@@ -60,10 +60,11 @@ impl Confirmation {
     }
 }
 
-/// Another gateway may be about to turn out to reach the leader that this one has lost.
+/// Another gateway says that it reaches the leader which this one has lost. The record has to have that first, or pages would take the
+/// stop for everybody's.
 fn may_be_own_way(diagnosis: &Diagnosis<'_>) -> bool {
     let leader = diagnosis.leader().filter(|leader| leader.leads);
-    leader.is_some_and(|leader| diagnosis.evidence()[leader.node].dispute().verdict == Elsewhere::Claimed)
+    leader.is_some_and(|leader| diagnosis.evidence()[leader.node].dispute().since.is_some())
 }
 
 /// The gateways are about to show whether they get the report that a page does not, which has another remedy.

@@ -7,7 +7,7 @@ use failover::{Duration, FailureReason, Timestamp, sort};
 use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
 use crate::peers::Peers;
-use crate::policy::{SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
+use crate::policy::{ELECTS_WITHIN, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
 use crate::problem::Finding;
 use crate::relapses::Relapses;
 use crate::status::majority;
@@ -179,9 +179,11 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Returns the leader of the newest term.
+    /// Returns the leader of the newest term. Terms go back with a restore, so an old word gives way to a leader with a majority.
     pub fn leader(&self) -> Option<Leader> {
-        let named = (0..self.nodes.len()).filter(|node| self.members[*node]).filter_map(|witness| {
+        let led_at = self.led_at();
+        let counts = |node: &usize| self.members[*node] && led_at < Some(self.peers.claims[*node].at + ELECTS_WITHIN);
+        let named = (0..self.nodes.len()).filter(counts).filter_map(|witness| {
             let claim = self.peers.claims[witness];
             let node = claim.leader.filter(|leader| *leader < self.nodes.len())?;
             let is_followed = self.nodes[witness].is_witness() && self.is_in_quorum(witness) != Some(false);

@@ -223,7 +223,12 @@ impl Tracks {
         let lost = self.lost_peers.entry(node).or_default();
         lost.extend(diagnosis.witnesses().filter(is_failing));
 
-        let works = |peer: &usize| diagnosis.reaches(*peer, node) || diagnosis.reaches(node, *peer);
+        // The link may be cut in one direction, which only its other end would show.
+        let works = |peer: &usize| {
+            let is_tested = diagnosis.reaches(*peer, node) || diagnosis.reaches(node, *peer);
+            let is_in_doubt = diagnosis.unproven_links.contains(&(node.min(*peer), node.max(*peer)));
+            is_tested && !is_in_doubt && diagnosis.evidence()[*peer].is_witness()
+        };
         let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
         if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
     }

@@ -1,10 +1,11 @@
 //! What `/cluster` is told: cuts, partitions, consensus, and which node can lead. Node 0 leads.
 
-use failover::{Duration, Timestamp};
-use monitor::{Consensus, Cut, Focus, Obstacle, Partition};
+use failover::{Duration, Role, Timestamp};
+use monitor::{Consensus, Cut, Focus, Key, Obstacle, Partition, PeerReport, PeerTest, Reply};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
+use crate::observer::{Observer, REFUSED};
 use crate::page::Page;
 
 /// Returns a page that displays the reports of `size` nodes, some seconds after these defects began.
@@ -102,4 +103,37 @@ fn the_links_of_a_node_that_freezes_cost_five_nodes_only_one_spare() {
             assert_ne!(page.status().may_fail(), Some(0), "node {node} after {second} s");
         }
     }
+}
+
+/// Regression test: after a restore, a dead node stayed the "last leader", and the one that led had no badge.
+#[test]
+fn a_leader_with_a_majority_outranks_the_higher_term_of_a_node_that_has_been_dead_since_before() {
+    let mut observer = Observer::start();
+    observer.nodes.iter_mut().for_each(|node| node.health.term = Some(6));
+    observer.pass(20);
+
+    observer.nodes[0].failure = REFUSED;
+    observer.nodes[1].health.role = Some(Role::Leader);
+    observer.nodes[1..].iter_mut().for_each(|node| node.health.term = Some(2));
+    observer.pass(6);
+    assert_eq!(observer.status().leading(), Some(1));
+}
+
+/// Regression test: it was "healthy" as soon as the leader had died that could not connect to it.
+#[test]
+fn a_node_has_not_rejoined_because_its_last_test_of_a_dead_peer_had_passed() {
+    let mut observer = Observer::settled();
+    let report = |quorum, peer, passed, at| {
+        let tests = vec![PeerTest { peer, passed: Some(passed), is_own: true, at }];
+        Reply::Report(PeerReport { term: Some(1), quorum: Some(quorum), size: 3, tests, ..PeerReport::default() })
+    };
+    observer.nodes[2].health.quorum = Some(false);
+    observer.nodes[0].reply = report(true, 2, false, observer.now);
+    observer.nodes[2].reply = report(false, 0, true, observer.now);
+    observer.pass(6);
+
+    observer.nodes[0].failure = REFUSED;
+    observer.nodes[1].health.quorum = Some(false);
+    observer.pass(6);
+    assert!(observer.status().problem(Key::CutOff(2)).is_some());
 }
