@@ -26,6 +26,10 @@ texts! {
 
         leaving = "en cours de retrait", "leaving";
         ready = "en maintenance\u{a0}: arrêt sans risque", "out of service: safe to stop";
+        unused = "en maintenance\u{a0}: n’est plus utilisé", "out of service: no longer used";
+        why_untold =
+            "les autres ne disent pas s’ils forment une majorité\u{a0}; lisez leurs journaux avant de l’arrêter",
+            "the others do not report whether they are a majority; read their logs before you stop it";
         stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
         silent = "en maintenance\u{a0}: ne répond pas", "out of service: no answer";
         unreached = "en maintenance\u{a0}: en marche, mais injoignable", "out of service: running, but unreachable";
@@ -148,9 +152,10 @@ texts! {
         gateways_with_other_nodes: Counted<1> =
             Counted { one: t("La passerelle {0} a une autre liste de nœuds."), many: t("Les passerelles {0} ont une autre liste de nœuds.") },
             Counted { one: t("Gateway {0} lists the nodes differently."), many: t("Gateways {0} list the nodes differently.") };
+        may_confuse_nodes = "Cette page peut prendre un nœud pour un autre.", "This page may take one node for another.";
         same_nodes_advice =
-            "Cette page peut prendre un nœud pour un autre. Donnez les mêmes options --node, dans le même ordre, à toutes les passerelles.",
-            "This page may take one node for another. Give all gateways the same --node options, in the same order.";
+            "Donnez les mêmes options --node, dans le même ordre, à toutes les passerelles.",
+            "Give all gateways the same --node options, in the same order.";
         no_node_advice =
             "Vérifiez ses options --node, et le réseau entre elle et les nœuds.",
             "Check its --node options, and the network between it and the nodes.";

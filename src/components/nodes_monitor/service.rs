@@ -29,6 +29,8 @@ pub(super) struct Evidence {
     pub is_last_way_to_leader: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
+    /// The nodes do not report their majority, so it is only known that they answer.
+    pub is_majority_untold: bool,
     /// This browser cannot load the record of a gateway.
     pub are_needs_hidden: bool,
     pub answers: bool,
@@ -79,6 +81,11 @@ impl Evidence {
                 status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
             }
             (true, true, true) if self.are_needs_hidden => status(Progress::Leaving, text.leaving, text.why_hidden),
+            (true, true, true) if self.is_majority_untold => status(
+                Progress::Ready,
+                text.unused,
+                if self.may_be_forgotten { text.why_forgotten } else { text.why_untold },
+            ),
             (true, true, answers) if self.may_be_forgotten => {
                 status(Progress::Ready, if answers { text.ready } else { absent }, text.why_forgotten)
             }
@@ -143,6 +150,7 @@ mod tests {
             (Evidence { answers: false, ..leaving }, text.stopped, ""),
             (Evidence { are_bookings_in_doubt: true, ..ready }, text.leaving, problems().why_unconfirmed),
             (Evidence { are_needs_hidden: true, ..ready }, text.leaving, text.why_hidden),
+            (Evidence { is_majority_untold: true, ..ready }, text.unused, text.why_untold),
             (by_file, text.leaving, text.why_waits),
             (Evidence { is_known_to_all: true, ..by_file }, text.ready, text.why_election),
             (Evidence { may_be_forgotten: true, ..ready }, text.ready, text.why_forgotten),

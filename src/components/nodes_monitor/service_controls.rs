@@ -91,6 +91,7 @@ impl ServiceControls {
             is_last_resort: self.operator.status().is_last_resort(index),
             is_last_way_to_leader: self.operator.status().last_ways_to_leader().contains(&index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
+            is_majority_untold: !self.operator.status().reports_quorum,
             are_needs_hidden: self.operator.gateways().hides_needs(),
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),

@@ -41,6 +41,11 @@ impl GatewayTrouble {
         Some(maintenance().troubled_elsewhere.of(self.troubled_elsewhere.len()).fill([&names]))
     }
 
+    /// Returns what casts doubt on all that is said about the nodes.
+    pub fn caveat(&self) -> Option<&'static str> {
+        (!self.with_other_nodes.is_empty()).then(|| maintenance().may_confuse_nodes)
+    }
+
     /// Returns what to do about them.
     pub fn advice(&self) -> &'static str {
         if !self.with_other_nodes.is_empty() {
