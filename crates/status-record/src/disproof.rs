@@ -9,7 +9,7 @@ use failover::FailureReason;
 use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::recorder::STOP_CLEARS_WITHIN_MS;
 use crate::successes::Successes;
-use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into, narrowed};
+use crate::witness::{FINDS_ALL_WITHIN_MS, FOLLOWS_WITHIN_MS, Run, Witness, falls_into, is_first_part_of, narrowed};
 use crate::{Impact, Incident, Kind, Spans};
 
 /// Bookings may succeed for this long before the checks show that an outage is over.
@@ -126,11 +126,8 @@ pub(crate) fn refute_stops(incidents: &mut [Incident]) {
             let is_as_long = loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS;
             (is_as_long && may_have_booked) || (is_within && stop.impact == Impact::Continued)
         };
-        let lacks_only_leader = unreached.iter().any(|(node, loss)| {
-            *node == stop.subject
-                && loss.start.abs_diff(start) <= FOLLOWS_WITHIN_MS
-                && falls_into(&stop.span(), loss.clone())
-        });
+        let lacks_only_leader =
+            unreached.iter().any(|(node, loss)| *node == stop.subject && is_first_part_of(&stop.span(), loss));
         stop.is_refuted = lacks_only_leader || losses.iter().any(has_caused_it);
     }
 }

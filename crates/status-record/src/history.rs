@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::merge::merge;
-use crate::witness::{FOLLOWS_WITHIN_MS, Witness, falls_into, widened};
+use crate::witness::{Witness, is_first_part_of, widened};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Period, Replica, Source, Spans, disproof, outdated};
 
 /// Its times are those of the middle one of the gateways' clocks.
@@ -314,10 +314,9 @@ fn absorb(shared: &mut Incident, own: Incident) {
 /// Bookings may count as failing before a gateway has found their stop. If they begin and end with that, they are the same outage.
 fn forget_first_signs_of_stops(all: &mut Vec<Incident>) {
     let stops: Vec<_> = all.iter().filter(|one| one.kind == Kind::Stopped).map(Incident::span).collect();
-    let is_same = |failures: &Incident, stop: &Range<u64>| {
-        failures.began <= stop.start.saturating_add(FOLLOWS_WITHIN_MS) && falls_into(&failures.span(), stop.clone())
-    };
-    all.retain(|one| one.kind != Kind::FailingBookings || !stops.iter().any(|stop| is_same(one, stop)));
+    all.retain(|one| {
+        one.kind != Kind::FailingBookings || !stops.iter().any(|stop| is_first_part_of(&one.span(), stop))
+    });
 }
 
 /// A node is not down and unreachable at once. The browser and the gateways do not find its death at the same time.

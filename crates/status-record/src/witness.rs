@@ -229,6 +229,11 @@ pub(crate) fn falls_into(time: &Range<u64>, other: Range<u64>) -> bool {
     around.start <= time.start && time.end <= around.end
 }
 
+/// Returns whether a time [`falls_into`] another, and begins about when that does.
+pub(crate) fn is_first_part_of(time: &Range<u64>, other: &Range<u64>) -> bool {
+    time.start.abs_diff(other.start) <= FOLLOWS_WITHIN_MS && falls_into(time, other.clone())
+}
+
 /// Returns a time without its ends, which are not exact.
 pub(crate) fn narrowed(span: Range<u64>) -> Range<u64> {
     span.start.saturating_add(TOLERANCE_MS)..span.end.saturating_sub(TOLERANCE_MS)
