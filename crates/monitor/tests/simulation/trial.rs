@@ -323,8 +323,8 @@ impl<'a> Trial<'a> {
                 continue;
             }
 
-            // Nobody sees what else will be wrong with a node that is gone.
-            if self.story.is_tangled() {
+            // Nobody sees what else will be wrong with a node that is gone, which matters if it returns to lead.
+            if !self.story.hinting.is_empty() && self.story.is_tangled() {
                 worst
                     .defects
                     .extend(status.nodes_where(NodeStatus::is_gone).into_iter().map(|node| (node, Defect::Killed)));
