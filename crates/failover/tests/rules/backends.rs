@@ -2,7 +2,7 @@
 
 use failover::{Answer, Author, CallFailure, CallSpec, Duration, Event, NodeState, NodeUrl, Policy, Replay, Timestamp};
 
-use crate::world::{Behaviour, World, answered, failure, status};
+use crate::world::{Behaviour, World, answered, failure, status, writes_get};
 
 fn replies(status: u16, author: Author) -> Behaviour {
     Behaviour::Replies { after_ms: 5, answer: Answer { status, author, ..Answer::default() } }
@@ -21,7 +21,7 @@ fn a_redirect_is_not_followed_and_what_may_be_repeated_goes_to_the_next_node() {
     for code in [300, 302, 304, 307] {
         for spec in [CallSpec::READ, CallSpec::write(Replay::Keyed)] {
             let mut world = World::healthy(3);
-            world.nodes[0] = Behaviour::WritesGet { status: code };
+            world.nodes[0] = writes_get(code);
             if spec.read {
                 world.nodes[0] = status(code);
             }
@@ -29,7 +29,7 @@ fn a_redirect_is_not_followed_and_what_may_be_repeated_goes_to_the_next_node() {
             assert_eq!(world.last_path(), [0, 1], "{code}");
         }
         let mut world = World::healthy(3);
-        world.nodes[0] = Behaviour::WritesGet { status: code };
+        world.nodes[0] = writes_get(code);
         let write = world.run(CallSpec::write(Replay::Once));
         assert!(matches!(failure(&write), Some(CallFailure::OutcomeUnknown { .. })), "{code}: {write:?}");
         assert_eq!((world.last_path(), world.state(0)), (vec![0], NodeState::Healthy), "{code}");
@@ -39,7 +39,7 @@ fn a_redirect_is_not_followed_and_what_may_be_repeated_goes_to_the_next_node() {
 /// Regression test: every attempt at a booking went to the same follower, so that booking was never possible.
 #[test]
 fn after_a_write_that_a_node_did_not_confirm_the_next_one_goes_to_another_node() {
-    for refusal in [Behaviour::Withheld, Behaviour::WritesGet { status: 500 }, Behaviour::WritesGet { status: 307 }] {
+    for refusal in [Behaviour::Withheld, writes_get(500), writes_get(307)] {
         let mut world = World::healthy(3);
         world.nodes[0] = refusal.clone();
         let mut book = || {

@@ -2,7 +2,7 @@
 
 use failover::{Answer, CallFailure, CallSpec, NodeState, NodeUrl, Replay, Role};
 
-use crate::world::{Behaviour, World, answered, failure, report, status};
+use crate::world::{Behaviour, World, answered, failure, report, status, writes_get};
 
 fn denies(leader: Option<usize>) -> Behaviour {
     let leader_url = leader.map(|node| format!("http://node-{node}").into());
@@ -147,7 +147,7 @@ fn a_write_that_no_node_can_pass_on_waits_for_the_next_leader() {
             let mut world = World::with(3, seed, failover::Policy::default());
             world.advance(100);
             world.kill(0);
-            (world.nodes[1], world.nodes[2]) = (Behaviour::WritesGet { status }, Behaviour::WritesGet { status });
+            (world.nodes[1], world.nodes[2]) = (writes_get(status), writes_get(status));
             let write = world.submit(CallSpec::write(replay));
             world.advance(3_000);
             assert!(!world.done.contains_key(&write), "seed {seed}: {:?}", world.done[&write]);

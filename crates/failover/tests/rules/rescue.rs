@@ -2,14 +2,14 @@
 
 use failover::{Answer, CallSpec, Duration, Replay, Reply};
 
-use crate::world::{Behaviour, World, answered, status};
+use crate::world::{Behaviour, World, answered, status, writes_get};
 
 /// Runs `spec` while the first node hangs and each other one gives `answer` once. Returns how long the call took.
 fn waited(spec: CallSpec, answer: &Answer) -> Duration {
     let mut world = World::healthy(3);
     // A node that cannot reach the leader still answers its health checks.
     let replies = || match answer.status {
-        status @ 504 => Behaviour::WritesGet { status },
+        status @ 504 => writes_get(status),
         _ => Behaviour::Replies { after_ms: 5, answer: answer.clone() },
     };
     world.nodes = vec![Behaviour::Hangs, replies(), replies()];

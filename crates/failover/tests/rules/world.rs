@@ -38,10 +38,6 @@ pub enum Behaviour {
     Unsendable,
     /// Reads and health checks are answered, but writes never are.
     OnlyReadsAnswered,
-    /// Reads and health checks are answered, and writes with this status.
-    WritesGet {
-        status: u16,
-    },
     /// Reads and health checks are answered, and writes with this.
     WritesAreAnswered(Answer),
     /// Health checks are answered, but requests are not.
@@ -91,6 +87,10 @@ pub struct World {
     open: BTreeMap<AttemptId, (usize, bool)>,
     next_call: u64,
     sequence: u64,
+}
+
+pub fn writes_get(status: u16) -> Behaviour {
+    Behaviour::WritesAreAnswered(Answer { status, ..Answer::default() })
 }
 
 pub fn urls(count: usize) -> Vec<NodeUrl> {
@@ -391,14 +391,10 @@ impl World {
                 self.schedule(5, attempt, probe, Reply::Answer(answer), report);
             }
             Behaviour::OnlyReadsAnswered if write => {}
-            Behaviour::WritesGet { status } if write => {
-                let answer = Answer { status, ..Answer::default() };
-                self.schedule(5, attempt, probe, Reply::Answer(answer), None);
-            }
             Behaviour::WritesAreAnswered(answer) if write => {
                 self.schedule(5, attempt, probe, Reply::Answer(answer), None)
             }
-            Behaviour::OnlyReadsAnswered | Behaviour::WritesGet { .. } | Behaviour::WritesAreAnswered(_) => {
+            Behaviour::OnlyReadsAnswered | Behaviour::WritesAreAnswered(_) => {
                 self.schedule(20, attempt, probe, ok, report)
             }
             Behaviour::OnlyHealthIsWell if !probe => {

@@ -3,11 +3,10 @@
 use failover::{CallId, CallResult, CallSpec, Duration, Event, NodeState, Policy, Replay, Role};
 use proptest::prelude::*;
 
-use crate::world::{Behaviour, World, denies, report};
+use crate::world::{Behaviour, World, denies, report, writes_get};
 
 const BOOKING: CallSpec = CallSpec::write(Replay::Keyed);
 const SERVES: Behaviour = Behaviour::Answers { after_ms: 20 };
-const ERRS: Behaviour = Behaviour::WritesGet { status: 500 };
 
 /// Returns nodes that have passed their checks and answer every write with 500. They name `leader`, if there is one.
 fn erring(count: usize, leader: Option<usize>, seed: u64) -> World {
@@ -19,7 +18,7 @@ fn erring(count: usize, leader: Option<usize>, seed: u64) -> World {
 
     let mut world = World::reporting((0..count).map(report_of).collect(), seed);
     world.advance(3_000);
-    world.nodes.fill(ERRS);
+    world.nodes.fill(writes_get(500));
     world
 }
 
@@ -46,8 +45,8 @@ fn cluster(sizes: std::ops::RangeInclusive<usize>) -> impl Strategy<Value = (usi
 
 fn fault() -> impl Strategy<Value = Behaviour> {
     prop_oneof![
-        6 => Just(ERRS),
-        1 => prop::sample::select(vec![502, 503, 504]).prop_map(|status| Behaviour::WritesGet { status }),
+        6 => Just(writes_get(500)),
+        1 => prop::sample::select(vec![502, 503, 504]).prop_map(writes_get),
         1 => Just(Behaviour::Refuses),
         1 => Just(Behaviour::Hangs),
     ]
@@ -192,7 +191,7 @@ fn with_an_empty_budget_a_keyed_write_ends_at_once_and_its_repetition_reaches_th
     for working in 1..3 {
         let mut world = World::with(3, 7, Policy { retry_tokens: 0, ..Policy::default() });
         world.advance(100);
-        world.nodes.fill(ERRS);
+        world.nodes.fill(writes_get(500));
         world.nodes[working] = SERVES;
 
         let first = run(&mut world, BOOKING);
