@@ -25,38 +25,43 @@ pub fn margin(status: &Status) -> Option<String> {
         Bookings::Yes => {}
     }
 
-    let missing = status.missing();
-    let are_all_gone = missing.iter().all(|node| status.nodes[*node].is_gone());
-    // Only a node that answers says how large the cluster is.
-    let are_all_down = are_all_gone
-        && status.answering() > 0
-        && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
-    let may_fail = status.may_fail()?;
     let doubt = doubt_about_unlisted(status);
-    let needed = status.indispensable();
-    let is_needed_only_as_way = |node: &usize| status.remainder(*node) == Some(Remainder::NoWayToLeader);
-    let sentence = match (may_fail, missing.is_empty()) {
-        (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
-        (0, _) if !needed.is_empty() && needed.iter().all(is_needed_only_as_way) => {
-            problems().needed_as_way.fill([&with_article(&needed)])
-        }
-        (0, _)
-            if doubt.is_some()
-                || needed.iter().any(is_needed_only_as_way)
-                || status.may_have_cut()
-                || !status.bottleneck().is_empty() =>
-        {
-            with_needed(evidence().next_may_stop, status)
-        }
-        (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
-        (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
-        (0, _) => with_needed(evidence().next_may_stop, status),
+    let sentence = match (status.may_fail()?, status.missing().is_empty()) {
+        (0, _) => without_spare(status),
         (1, true) => text.one_may_fail.to_owned(),
         (spare, true) => text.may_fail.of(spare).number(spare as u64),
         (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
     };
 
     Some([sentence].into_iter().chain(doubt).collect::<Vec<_>>().join(" "))
+}
+
+/// Says that no node may fail, and which are needed unless that goes without saying.
+fn without_spare(status: &Status) -> String {
+    if status.stops_recur {
+        return evidence().next_may_stop.to_owned();
+    }
+
+    let needed = status.indispensable();
+    let ways = needed.iter().filter(|node| status.remainder(**node) == Some(Remainder::NoWayToLeader)).count();
+    if ways > 0 && ways == needed.len() {
+        return problems().needed_as_way.fill([&with_article(&needed)]);
+    }
+
+    let is_matter_of_majority =
+        ways == 0 && status.unlisted_in_doubt() == 0 && !status.may_have_cut() && status.bottleneck().is_empty();
+    let missing = status.missing();
+    // Only a node that answers says how large the cluster is.
+    let are_all_down = missing.iter().all(|node| status.nodes[*node].is_gone())
+        && status.answering() > 0
+        && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
+    if is_matter_of_majority && missing.is_empty() && status.problems.is_empty() {
+        texts().none_may_fail.to_owned()
+    } else if is_matter_of_majority && are_all_down && !status.has_unidentified_voter() {
+        texts().next_stops.to_owned()
+    } else {
+        followed_by(evidence().next_may_stop, &needed)
+    }
 }
 
 /// Returns why members that run outside the list are no spares, if there are any such.
@@ -67,11 +72,14 @@ pub fn doubt_about_unlisted(status: &Status) -> Option<String> {
 
 /// Returns a `sentence`, followed by the nodes that must not be stopped.
 pub fn with_needed(sentence: &str, status: &Status) -> String {
-    let needed = if status.is_checked() { status.indispensable() } else { Vec::new() };
+    followed_by(sentence, &if status.is_checked() { status.indispensable() } else { Vec::new() })
+}
+
+fn followed_by(sentence: &str, needed: &[usize]) -> String {
     if needed.is_empty() {
         return sentence.to_owned();
     }
-    format!("{sentence} {}", problems().needed.fill([&with_article(&needed)]))
+    format!("{sentence} {}", problems().needed.fill([&with_article(needed)]))
 }
 
 #[cfg(test)]
