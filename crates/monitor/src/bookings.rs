@@ -324,7 +324,7 @@ impl Ledger {
     /// Returns what follows from all that it has counted and heard.
     pub fn review(&mut self, now: Timestamp) -> Experience {
         let were_blamed: Vec<usize> = self.blamed().collect();
-        self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
+        self.suspects.retain(|_, suspect| suspect.clear_if_recovered(now));
 
         let succeeded_at = self.succeeded_at;
         let mut failing_nodes: BTreeMap<_, _> =

@@ -63,7 +63,7 @@ impl Confirmation {
 /// Another gateway says that it reaches the leader which this one has lost. The record has to have that first, or pages would take the
 /// stop for everybody's.
 fn may_be_own_way(diagnosis: &Diagnosis<'_>) -> bool {
-    let leader = diagnosis.leader().filter(|leader| leader.leads);
+    let leader = diagnosis.leader.filter(|leader| leader.leads);
     leader.is_some_and(|leader| diagnosis.evidence()[leader.node].dispute().since.is_some())
 }
 

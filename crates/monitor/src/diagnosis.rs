@@ -28,6 +28,8 @@ pub struct Diagnosis<'a> {
     pub has_reports: bool,
     /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
     may_be_disconnected: bool,
+    /// That of the newest term.
+    pub leader: Option<Leader>,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
     /// When that leader has last spoken itself; `None` if it cannot be asked, so that the word of its followers has to do.
@@ -65,6 +67,7 @@ impl<'a> Diagnosis<'a> {
             is_intercepted: any_answers && nodes.iter().all(|node| !node.is_witness() || node.is_hidden_by_limiter()),
             has_reports: reports().next().is_some(),
             may_be_disconnected: !any_answers && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
+            leader: None,
             quorum_seen: None,
             leader_heard_at: None,
             failing_tests: BTreeSet::new(),
@@ -75,11 +78,12 @@ impl<'a> Diagnosis<'a> {
             unlisted_members,
         };
 
+        diagnosis.leader = diagnosis.find_leader();
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.peers.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
         let can_be_asked = |node: &Evidence| node.contact() != Contact::Lost && !node.is_hidden_by_limiter();
-        let leader = diagnosis.leader().filter(|leader| can_be_asked(&nodes[leader.node]));
+        let leader = diagnosis.leader.filter(|leader| can_be_asked(&nodes[leader.node]));
         diagnosis.leader_heard_at = leader.map(|leader| diagnosis.peers.claims[leader.node].at);
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =
@@ -179,8 +183,8 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Returns the leader of the newest term. Terms go back with a restore, so an old word gives way to a leader with a majority.
-    pub fn leader(&self) -> Option<Leader> {
+    /// Terms go back with a restore, so an old word gives way to a leader with a majority.
+    fn find_leader(&self) -> Option<Leader> {
         let led_at = self.led_at();
         let counts = |node: &usize| self.members[*node] && led_at < Some(self.peers.claims[*node].at + ELECTS_WITHIN);
         let named = (0..self.nodes.len()).filter(counts).filter_map(|witness| {
@@ -263,7 +267,7 @@ impl<'a> Diagnosis<'a> {
         if !self.has_failed_test(node) || self.peers.reached[node] != Some(false) {
             return false;
         }
-        let Some(leader) = self.leader().filter(|leader| leader.leads && leader.node != node) else { return false };
+        let Some(leader) = self.leader.filter(|leader| leader.leads && leader.node != node) else { return false };
 
         // A node that has just frozen has no recent word.
         let claim = self.peers.claims[node];

@@ -263,7 +263,7 @@ impl Monitor {
         // The peers of a node that returns may elect it before the observer has ceased to call it down.
         let is_down = |node: usize| nodes[node].problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)));
         let leader = diagnosis
-            .leader()
+            .leader
             .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
 
         let unlisted_ids = diagnosis.unlisted_members.possible_ids(self.status.unlisted_ids.as_deref());

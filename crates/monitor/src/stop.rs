@@ -5,7 +5,9 @@ use failover::{FailureReason, Timestamp};
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::lookout::Lookout;
-use crate::policy::{BOOKING_COUNTS_FOR, BOOKING_TAKES, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
+use crate::policy::{
+    BOOKING_COUNTS_FOR, BOOKING_TAKES, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN, SLOW_FROM,
+};
 use crate::problem::Finding;
 use crate::tracks::Tracks;
 use crate::{Contact, Fault, Key, Scope};
@@ -70,7 +72,7 @@ impl Stop<'_> {
             return Finding::Absent;
         }
 
-        if let Some(leader) = diagnosis.leader().filter(|one| one.leads && diagnosis.keeps_bookings_out(one.node)) {
+        if let Some(leader) = diagnosis.leader.filter(|one| one.leads && diagnosis.keeps_bookings_out(one.node)) {
             return self.without_way_to(leader.node);
         }
 
@@ -91,8 +93,13 @@ impl Stop<'_> {
             return Finding::Unknown;
         }
 
-        // With a majority that runs, this may be an election.
-        if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
+        if !has_majority {
+            return Finding::Certain(Fault::Stopped);
+        }
+
+        // With a majority that runs, this may be an election. A node that answers late may have won it since it spoke.
+        let may_have_won = |node: usize| quorum(node) == Some(true) && nodes[node].latency() >= Some(SLOW_FROM);
+        if entrances().any(may_have_won) { Finding::Unknown } else { Finding::Present(Fault::Stopped) }
     }
 
     /// Travellers may have a way to a leader that its peers reach. Only a gateway is on their way, so a page goes by the record.

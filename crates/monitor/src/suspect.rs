@@ -208,12 +208,16 @@ impl Suspect {
         self.contrasts.iter().copied().max().unwrap_or_default()
     }
 
-    /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
-    pub fn is_cleared(&self, now: Timestamp) -> bool {
+    /// Clears it if it has recovered, and returns whether anything remains to be remembered. How often it has failed outlasts that.
+    pub fn clear_if_recovered(&mut self, now: Timestamp) -> bool {
+        if self.has_served_in_a_row(now) && !self.relapses.recurs() {
+            *self = Self { relapses: self.relapses, failed_at: self.failed_at, ..Self::default() };
+            return self.relapses.occurrences() > 0;
+        }
+
+        // Pages avoid a node that fails, so it may have few chances to show that it has recovered.
         let calm_for = now.since(self.failed_at.max(self.doubted_at));
-        (self.has_served_in_a_row(now) && !self.relapses.recurs())
-            || (self.served > 0 && calm_for >= STABLE_AFTER)
-            || calm_for >= FAILING_IS_FORGOTTEN_AFTER
+        calm_for < if self.served > 0 { STABLE_AFTER } else { FAILING_IS_FORGOTTEN_AFTER }
     }
 
     /// Returns whether it has been found to fail, so that nothing excuses it any more.

@@ -202,3 +202,37 @@ fn the_only_forwarder_is_no_spare_while_a_leader_that_keeps_dropping_out_seems_t
     let faults = vec![Fault { node: 0, defect: Defect::Hidden, begins: 9, course }];
     tell(&Story { size: 5, gateways: 1, hinting: vec![0, 2, 3, 4], faults, ..Story::default() }).expect("all holds");
 }
+
+#[test]
+fn no_stop_is_recorded_for_an_election_whose_winner_answers_late() {
+    let slow = Defect::Requests(Class::All, Effect::Delay(4_484), 100);
+    let course = Course::Recurring { on: 13, off: 13 };
+    let mut faults = Vec::from([1, 2].map(|node| Fault { node, defect: slow, begins: 25, course }));
+    faults.push(Fault { node: 0, defect: Defect::Isolated, begins: 32, course: Course::Lasting });
+
+    let hinting = vec![0, 1, 2];
+    tell(&Story { size: 3, gateways: 1, hinting, has_mistakes: true, faults, ..Story::default() }).expect("all holds");
+}
+
+#[test]
+fn a_node_that_keeps_failing_bookings_stays_unstable_if_only_some_of_its_pauses_clear_it() {
+    let (checks, bookings) =
+        (Defect::Requests(Class::Checks, Effect::Fail, 50), Defect::Requests(Class::Bookings, Effect::Refuse, 100));
+    let faults = vec![
+        Fault { node: 3, defect: checks, begins: 10, course: Course::Lasting },
+        Fault { node: 0, defect: bookings, begins: 15, course: Course::Recurring { on: 25, off: 12 } },
+    ];
+
+    let (seed, hinting) = (109_423_686_523_287_603, vec![2, 3, 4]);
+    tell(&Story {
+        size: 5,
+        gateways: 3,
+        hinting,
+        seed,
+        has_mistakes: true,
+        colleague_opens: Some(87),
+        faults,
+        ..Story::default()
+    })
+    .expect("all holds");
+}
