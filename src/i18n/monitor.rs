@@ -173,7 +173,8 @@ texts! {
             t("belongs to cluster “{0}”: receives no requests");
         /// Value: the first address of the same node.
         same_node: Template<1> = t("même nœud que le {0}, compté une seule fois"), t("same node as {0}, counted once");
-        balancer = "répartiteur de charge devant plusieurs nœuds", "load balancer in front of several nodes";
+        balancer = "plusieurs nœuds ont répondu ici, comme derrière un répartiteur de charge",
+            "several nodes have answered here, as behind a load balancer";
         /// Value: the id of the cluster.
         follow_title: Template<1> = t("Utiliser le cluster «\u{a0}{0}\u{a0}»\u{a0}?"), t("Use cluster “{0}”?");
         follow_effect =

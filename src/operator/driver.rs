@@ -141,6 +141,7 @@ impl Driver {
             operator.logbook.track();
             untrack(|| self.merge());
         });
+        Effect::new(move |_| operator.api.client().set_dissenting_gateways(&operator.gateways.read().with_other_nodes));
     }
 
     /// A monitor knows nodes by their positions, so each list has one of its own.

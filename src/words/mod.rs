@@ -369,7 +369,10 @@ mod tests {
         let node = NodeSnapshot { slower, balancer: true, ..node_reporting(NodeState::Healthy, "{}") };
 
         assert_eq!(english(|| slower_than(&node).unwrap()), "slow: 90 ms, compared with 12 ms for node 2");
-        assert_eq!(english(|| identity_words(&node).unwrap()), "load balancer in front of several nodes");
+        assert_eq!(
+            english(|| identity_words(&node).unwrap()),
+            "several nodes have answered here, as behind a load balancer"
+        );
     }
 
     #[test]

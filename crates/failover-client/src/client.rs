@@ -155,6 +155,12 @@ impl Client {
         self.0.driver.gateways().probe_origin(origin);
     }
 
+    /// Names the gateways that list the nodes differently. Requests use them only if the others are down or turn them away.
+    #[doc(hidden)]
+    pub fn set_dissenting_gateways(&self, origins: &[String]) {
+        self.0.driver.gateways().set_dissenting(origins);
+    }
+
     /// Tells the client that the site has responded to another request. It would take up to 10 s to find the network back by itself.
     #[doc(hidden)]
     pub fn site_responded(&self) {

@@ -76,6 +76,8 @@ pub(super) struct GatewayList {
     listed: Vec<usize>,
     /// For each node: the gateway through which it last left a health check unanswered, or which alone could not reach it.
     silent_through: BTreeMap<NodeUrl, usize>,
+    /// The origins of those that list the nodes differently, so that a request may get to another node than it is meant for.
+    dissenting: Vec<String>,
 }
 
 impl GatewayList {
@@ -116,17 +118,28 @@ impl GatewayList {
         self.listed.contains(&gateway)
     }
 
+    pub fn set_dissenting(&mut self, origins: &[String]) {
+        self.dissenting = origins.to_vec();
+    }
+
+    pub fn dissents(&self, gateway: usize) -> bool {
+        self.dissenting.iter().any(|origin| **origin == *self.gateways[gateway].origin)
+    }
+
     pub fn find_listed(&self, origin: &str) -> Option<usize> {
         self.listed.iter().copied().find(|gateway| *self.gateways[*gateway].origin == *origin)
     }
 
     /// Returns every gateway in the order in which a request to the `node` at `position` tries them. Node N begins at
     /// gateway N modulo their number, so that one gateway that hangs delays no more than one node that hangs. A node that
-    /// was silent through one gateway begins at the next, because a partition may lie between the two.
+    /// was silent through one gateway begins at the next, because a partition may lie between the two. Those that
+    /// dissent follow the other listed ones.
     pub fn order_for(&self, node: Option<&NodeUrl>, position: usize) -> Vec<usize> {
         let silent_through = node.and_then(|node| self.silent_through.get(node));
         let place = self.listed.iter().position(|gateway| Some(gateway) == silent_through);
-        self.beginning_at(place.map_or(position, |place| place + 1))
+        let mut order = self.beginning_at(place.map_or(position, |place| place + 1));
+        order[..self.listed.len()].sort_by_key(|gateway| self.dissents(*gateway));
+        order
     }
 
     /// Returns the listed gateways, and the page's own origin.

@@ -97,6 +97,10 @@ impl Gateways {
         self.update(|list| list.set(origins, self.now()));
     }
 
+    pub fn set_dissenting(&self, origins: &[String]) {
+        self.0.list.borrow_mut().set_dissenting(origins);
+    }
+
     /// Calls `listener` for every response in which a gateway reports the version of its list of nodes.
     pub fn on_sighting(&self, listener: SightingListener) {
         self.0.on_sighting.replace(Some(listener));

@@ -279,9 +279,9 @@ impl Gateways {
     }
 
     /// Returns whether the next gateway is up and listed. The page's own origin, which comes last, does not count,
-    /// because it may be the very gateway that was just tried.
+    /// because it may be the very gateway that was just tried. Nor does one that may ask another node.
     fn has_listed_alternative(&self, untried: &[usize]) -> bool {
-        self.read(|list| list.first_up(untried).is_some_and(|next| list.is_listed(next)))
+        self.read(|list| list.first_up(untried).is_some_and(|next| list.is_listed(next) && !list.dissents(next)))
     }
 
     /// Sends the request through one gateway, unless it is [given up](Self::wait_until_given_up) first.

@@ -1,7 +1,8 @@
-//! A gateway whose addresses lead to another cluster.
+//! A gateway whose addresses lead to another cluster, or to other nodes.
 
 use std::rc::Rc;
 
+use failover_client::failover::NodeState;
 use failover_client::http::Request;
 
 use crate::gateways::{GATEWAYS, REFUSED, Repeat, always, blames_a_node, stage, stage_with, working, write};
@@ -163,4 +164,29 @@ fn only_the_first_call_through_another_gateway_waits_for_a_health_check() {
 
     let check = format!("{}/node/0/api/health", GATEWAYS[1]);
     assert_eq!(stage.log.requests.borrow().iter().filter(|request| request.url() == check).count(), 1);
+}
+
+/// Regression test: a dead node stayed "healthy", because another one answered at its address there.
+#[test]
+fn a_gateway_that_lists_the_nodes_differently_has_no_say_about_a_dead_node() {
+    let mut stage = stage();
+    stage.api.set_dissenting_gateways(&[GATEWAYS[1].into()]);
+    let without_node_1: Script = Rc::new(|request| {
+        if request.url().contains("/node/1/") { json(502, r#"{"error":"node_unreachable"}"#) } else { working(request) }
+    });
+    [0, 2].iter().for_each(|gateway| stage.script_url(GATEWAYS[*gateway], without_node_1.clone()));
+
+    stage.run(stage.api.perform_health_check());
+    let is_healthy: Vec<_> = stage.api.snapshot().nodes.iter().map(|node| node.state == NodeState::Healthy).collect();
+    assert_eq!(is_healthy, [true, false, true]);
+}
+
+#[test]
+fn a_gateway_that_lists_the_nodes_differently_still_takes_writes_when_the_others_are_dead() {
+    let mut stage = stage();
+    stage.api.set_dissenting_gateways(&[GATEWAYS[1].into()]);
+    [0, 2].iter().for_each(|gateway| stage.script_url(GATEWAYS[*gateway], always(REFUSED)));
+
+    let (result, _, copies) = write(&mut stage, Repeat::WithKey);
+    assert!(result.is_ok() && copies.last().is_some_and(|copy| copy.url().starts_with(GATEWAYS[1])), "{copies:?}");
 }
