@@ -21,6 +21,10 @@ use std::time::Duration;
 #[allow(deprecated)]
 pub use crate::deprecated::RetryAfter;
 
+/// The message of the older backend when a write reaches a node that is not the leader.
+#[doc(hidden)]
+pub const LEGACY_NOT_LEADER_MESSAGE: &str = "This node is not the leader";
+
 /// Why a node is not healthy, or why a request moved to another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum FailureReason {

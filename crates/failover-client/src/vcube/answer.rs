@@ -12,10 +12,8 @@ use super::{Body, body, decode, is_no_page, lenient, log_index};
 use crate::address;
 use crate::http::Response;
 use crate::protocol::by_status;
+use failover::outcome::LEGACY_NOT_LEADER_MESSAGE;
 use failover::{Answer, Author, Features, HealthReport, Role};
-
-/// The message of the older backend when a write reaches a node that is not the leader.
-const LEGACY_NOT_LEADER_MESSAGE: &str = "This node is not the leader";
 
 /// A health report that a cache has kept for longer says nothing about its node, which would seem to lag.
 const MAX_AGE_SECONDS: u64 = 2;
