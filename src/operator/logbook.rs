@@ -19,11 +19,16 @@ const COUNTED_WITHIN: Duration = Duration::from_secs(10);
 /// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
 const DRILL_LINGERS: Duration = Duration::from_secs(5);
 
+/// The calendar clock has been set back if it has lost this much on the steady one at once.
+const SET_BACK_FROM_MS: i64 = 2_000;
+
 /// What has to be saved.
 #[derive(Default)]
 pub(super) struct Changes {
     /// The beginnings under which these incidents are stored.
     pub stored: Vec<u64>,
+    /// Those under which nothing is stored any more.
+    pub removed: Vec<u64>,
     pub episodes: Vec<Incident>,
 }
 
@@ -48,12 +53,14 @@ pub(super) struct Recording {
     /// The sequence number of the next entry of the journal.
     next: u64,
     uncounted: Vec<Entry>,
+    /// How far the calendar clock was ahead of the steady one when this tab last recorded.
+    lead_ms: Option<i64>,
 }
 
 impl Recording {
     /// Stops recording. If `another_tab_records`, the requests until now are not counted later.
     pub fn pause(&mut self, api: ApiService, another_tab_records: bool) {
-        self.recorder = None;
+        (self.recorder, self.lead_ms) = (None, None);
         if another_tab_records {
             self.next = api.client().recorded();
         }
@@ -88,6 +95,12 @@ impl Recording {
 
         let mut all = operator.logbook.write_untracked();
         let mut changed = Changes::default();
+        let lead_ms = now_ms as i64 - moment.now.as_millis() as i64;
+        let step_ms = lead_ms - self.lead_ms.replace(lead_ms).unwrap_or(lead_ms);
+        if step_ms <= -SET_BACK_FROM_MS {
+            set_back(&mut all, step_ms, &mut changed);
+            self.recorder.iter_mut().for_each(|recorder| recorder.correct(step_ms));
+        }
         if is_stored && let Some(gap) = unwatched_time(&all, now_ms) {
             changed.add(insert(&mut all, gap));
             self.recorder = None;
@@ -142,6 +155,16 @@ pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str, 
 
     note.clone_into(&mut known.note);
     known.began
+}
+
+/// Moves the open incidents along with the clock, so that they keep their age. A maintenance may be dated by the cluster's.
+fn set_back(all: &mut Vec<Incident>, step_ms: i64, changed: &mut Changes) {
+    let open: Vec<_> = all.extract_if(.., |one| one.is_open() && one.announced.is_none()).collect();
+    for mut incident in open {
+        changed.removed.extend(incident.stored_as);
+        incident.shift(step_ms);
+        changed.add(insert(all, incident));
+    }
 }
 
 /// A hidden tab that sends alerts watches, but records nothing. This returns that time, if incidents are `found` to have begun in it.
@@ -280,6 +303,18 @@ mod tests {
             end: ended.and(Some(End::Recovered)),
             ..Incident::new(Kind::Down, vec![node.to_string()], 1_000)
         }
+    }
+
+    /// Regression test: a stop of 29 s had lasted "for 1 s".
+    #[test]
+    fn an_open_incident_keeps_its_age_when_the_clock_is_set_back_and_is_stored_only_once() {
+        let (mut all, mut changed) = (Vec::new(), Changes::default());
+        write(&mut all, down(0, Some(2_000)));
+        write(&mut all, Incident { began: 9_000, ..down(1, None) });
+
+        set_back(&mut all, -5_000, &mut changed);
+        assert_eq!(Vec::from_iter(all.iter().map(|one| one.began)), [4_000, 1_000]);
+        assert_eq!((changed.removed, changed.stored), (vec![9_000], vec![4_000]));
     }
 
     #[test]

@@ -95,6 +95,11 @@ impl Storage {
             self.announce();
         }
 
+        for (began, database) in changes.removed.iter().filter_map(|began| Some((*began, self.database()?))) {
+            // If this fails, the incident is listed twice.
+            spawn_local(async move { _ = database::remove(&database, began).await });
+        }
+
         self.update(|tab| changes.stored.iter().for_each(|began| tab.queue(*began, Part::Events)));
         self.flush();
     }
