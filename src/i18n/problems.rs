@@ -108,6 +108,8 @@ texts! {
             Counted { one: t("Nœuds en état de marche\u{a0}: {0}/{1}."), many: t("Nœuds en état de marche\u{a0}: {0}/{1}.") },
             Counted { one: t("{0} of {1} nodes is working."), many: t("{0} of {1} nodes are working.") };
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
+        majority_is_back = "Une majorité répond de nouveau, mais la reprise des réservations n’est pas confirmée.",
+            "A majority answers again, but it is not confirmed that bookings have resumed.";
         nodes_are_back = "Cette page joint de nouveau les nœuds.", "This page reaches the nodes again.";
         intercepted = "Autre chose répond à la place des nœuds.", "Something else answers in place of the nodes.";
         no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";

@@ -1,6 +1,6 @@
 //! The wording for incidents.
 
-use monitor::{Advice, Alert, Failing, Fault, Key, Problem, Status};
+use monitor::{Advice, Alert, Bookings, Failing, Fault, Key, Problem, Status};
 use status_record::{End, Kind};
 
 use super::advice::{remedy, shown};
@@ -85,6 +85,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
             Fault::Offline { .. } => problems().site_is_back.to_owned(),
             Fault::FailingBookings { .. } => record().no_longer_failing.to_owned(),
             Fault::Stopped if alert.was_way_at_fault => problems().nodes_are_back.to_owned(),
+            Fault::Stopped if status.bookings != Bookings::Yes => problems().majority_is_back.to_owned(),
             Fault::Stopped => evidence().bookings_resumed.to_owned(),
             Fault::FailingCalls(failing) => resolved(what_failed(failing, &with_article(&nodes))),
             fault => resolved(matter(Kind::of(fault), false, &with_article(&nodes), nodes.len())),
@@ -108,7 +109,7 @@ mod tests {
     use monitor::{FailsAt, Fault, Remedy};
 
     use super::*;
-    use crate::operator::examples::{english, problem, well, with_dead, with_problems};
+    use crate::operator::examples::{changed, english, problem, well, with_dead, with_problems};
 
     fn told(began: &[Problem], ended: &[Problem], status: &Status) -> String {
         english(|| alert_text(&Alert { began: began.to_vec(), ended: ended.to_vec(), ..Alert::default() }, status))
@@ -184,6 +185,16 @@ mod tests {
         assert_eq!(
             english(|| alert_text(&alert, &well(3))),
             "Bookings continue. This page reaches the nodes again. 3 of 3 nodes are healthy."
+        );
+    }
+
+    /// Regression test: "Bookings have resumed" for an older backend whose node had returned without its links.
+    #[test]
+    fn the_end_of_a_stop_promises_no_bookings_that_nothing_has_confirmed() {
+        let status = changed(well(3), |status| (status.bookings, status.reports_quorum) = (Bookings::Unknown, false));
+        assert_eq!(
+            told(&[], &[problem(Key::Stopped, Fault::Stopped)], &status),
+            "A majority answers again, but it is not confirmed that bookings have resumed. 3 of 3 nodes answer."
         );
     }
 
