@@ -147,7 +147,7 @@ impl Suspect {
         remember(&mut self.contrasts, at, MOST_CONTRASTS);
         self.note_failure(Witness::Own, at);
         // The gateway that has served the booking may say so only after this node has begun to serve again.
-        if at < self.served_since {
+        if failed.attempt.began < self.served_since {
             return;
         }
 

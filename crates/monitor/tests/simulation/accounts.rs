@@ -202,3 +202,21 @@ fn attempts_that_are_left_are_no_failing_bookings_while_others_find_their_seats_
         assert_eq!(ledger.review(second(42)).failures.is_some(), is_failing);
     }
 }
+
+/// Regression test: a node had "3 faults" after two.
+#[test]
+fn the_last_failure_of_a_burst_is_no_relapse_if_it_is_counted_together_with_the_first_success() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for burst in [10, 25] {
+        for at in burst..burst + 8 {
+            blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Failed), (1, Outcome::Succeeded)]);
+        }
+
+        let (last, next) = (burst + 8, burst + 9);
+        let ended = [(0, last, Outcome::Failed), (0, next, Outcome::Succeeded), (1, last, Outcome::Succeeded)];
+        ledger.count(&ended.map(|(node, at, outcome)| (node, keyed(at, outcome))), page.status(), second(next));
+        assert_eq!(ledger.review(second(next)).unstable_nodes, [].into());
+        blamed_after(&mut ledger, &page, (next + 1, next + 1), &[(0, Outcome::Succeeded)]);
+    }
+}
