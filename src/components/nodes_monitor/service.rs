@@ -29,9 +29,9 @@ pub(super) struct Evidence {
     pub is_last_way_to_leader: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
-    /// The nodes do not report their majority, so it is only known that they answer.
+    /// The others do not report their majority, so it is only known that they answer.
     pub is_majority_untold: bool,
-    /// This browser cannot load the record of a gateway.
+    /// This browser cannot load the record of a gateway, or does not know which nodes that means.
     pub are_needs_hidden: bool,
     pub answers: bool,
     /// It does not refuse connections either, so it may be frozen.

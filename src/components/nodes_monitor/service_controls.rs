@@ -91,7 +91,7 @@ impl ServiceControls {
             is_last_resort: self.operator.status().is_last_resort(index),
             is_last_way_to_leader: self.operator.status().last_ways_to_leader().contains(&index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
-            is_majority_untold: !self.operator.status().reports_quorum,
+            is_majority_untold: self.operator.status().is_majority_untold(Some(index)),
             are_needs_hidden: self.operator.gateways().hides_needs(),
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),
@@ -250,6 +250,8 @@ impl ServiceControls {
         let by_file = is(|asked, is_refused| asked.is_by_file && !is_refused);
         self.wait_for_file(by_file);
         let takes_out = move || asked.get().is_some_and(|asked| asked.takes_out);
+        let is_majority_untold =
+            move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
         let file_title = move || {
             (if takes_out() { maintenance().file_title } else { maintenance().file_back_title }).fill([&name()])
         };
@@ -261,7 +263,7 @@ impl ServiceControls {
                 </code>
             </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
-            <p hidden=move || !takes_out() || self.operator.status().reports_quorum>{move || maintenance().untold}</p>
+            <p hidden=move || !takes_out() || !is_majority_untold()>{move || maintenance().untold}</p>
         };
         let refusal = view! {
             <p data-testid="maintenance-refused">{move || asked.get().map(|asked| self.refusal(asked.index))}</p>

@@ -21,7 +21,7 @@ pub fn margin(status: &Status) -> Option<String> {
         // The nodes that would report it may not have answered yet.
         Bookings::Unknown if !status.is_checked() || status.answering() == 0 => return None,
         Bookings::Unknown => return Some(with_needed(problems().untold, status)),
-        Bookings::Yes if !status.reports_quorum => return Some(with_needed(problems().no_margin, status)),
+        Bookings::Yes if status.is_majority_untold(None) => return Some(with_needed(problems().no_margin, status)),
         Bookings::Yes => {}
     }
 
