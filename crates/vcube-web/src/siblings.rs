@@ -11,6 +11,7 @@
 //! - `nodes` compares its list with this gateway's, position by position: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
 //!   gateway or another kind of server.
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
+//! - `sameKeys` comes with `other_nodes`, and says whether the nodes that both list have the same keys.
 //! - `own` is for the other gateways: the keys of the nodes, of those that answer and of those that are down, and the order of the
 //!   private addresses with a digest of 16 bits (of their aliases, where there is a secret).
 //! - `bookings` is for them too: the age of the last booking, the failures since, the digests of failed bookings, which nodes
@@ -63,8 +64,12 @@ pub fn miss(siblings: &[Sibling], node: &Node) -> bool {
 /// the others.
 pub fn report(siblings: &[Sibling], own: &Lineup, bookings: Option<Latest>, clocks: Option<Clocks>) -> Value {
     let entry = |sibling: &Sibling| {
-        let Finding { state, nodes, positions } = sibling.finding();
-        json!({ "origin": sibling.origin, "state": state, "nodes": positions, "machines": nodes })
+        let Finding { state, nodes, positions, has_same_keys } = sibling.finding();
+        let mut entry = json!({ "origin": sibling.origin, "state": state, "nodes": positions, "machines": nodes });
+        if nodes == Agreement::OtherNodes {
+            entry["sameKeys"] = json!(has_same_keys);
+        }
+        entry
     };
     let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": own });
     if let Some(bookings) = bookings {

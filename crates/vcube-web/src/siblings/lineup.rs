@@ -151,6 +151,22 @@ impl Lineup {
         common
     }
 
+    /// Returns whether both lists share machines, and have the same key for each of them and for no others. One may have more nodes.
+    pub fn has_same_keys(&self, other: &Self) -> bool {
+        let other_ids = other.known_ids();
+        let mut shares_machine = false;
+        for (here, own_id) in self.known_ids() {
+            for (there, other_id) in &other_ids {
+                let is_same_key = self.keys.get(here).is_some_and(|key| other.keys.get(*there) == Some(key));
+                if is_same_key != (own_id == *other_id) {
+                    return false;
+                }
+                shares_machine |= is_same_key;
+            }
+        }
+        shares_machine
+    }
+
     fn misses(&self, position: usize) -> bool {
         self.keys.get(position).is_some_and(|key| !self.answering.contains(key))
     }
@@ -250,6 +266,20 @@ mod tests {
         assert_eq!(common("a=1 b=2 new=4"), [(0, 0), (1, 1)]);
         assert_eq!(common("b=2 a=1 own"), [(0, 1), (1, 0)]);
         assert_eq!([common("own=2"), common("a b own")], [vec![(1, 0)], vec![]]);
+    }
+
+    #[test]
+    fn a_shorter_or_longer_list_has_the_same_keys_unless_one_of_them_means_another_machine() {
+        let named =
+            |nodes: &str| Lineup { keys: nodes.split(' ').map(|node| node[..1].into()).collect(), ..lineup(nodes) };
+        let own = named("a=1 b=2 c=3");
+
+        for same in ["b=2 c=3", "c=3 b", "a=1 b=2 c=3 d=4"] {
+            assert!(own.has_same_keys(&named(same)), "{same}");
+        }
+        for other in ["a=1 b=3", "a=1 d=2", "a=test/1 b=test/2", "d=4 e=5", "a= b="] {
+            assert!(!own.has_same_keys(&named(other)), "{other}");
+        }
     }
 
     #[test]

@@ -65,6 +65,8 @@ pub struct Finding {
     pub nodes: Agreement,
     /// How it compares for those of earlier versions, which know only positions.
     pub positions: Agreement,
+    /// See [`Lineup::has_same_keys`].
+    pub has_same_keys: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
@@ -223,7 +225,8 @@ impl Known {
             return;
         };
 
-        let bookings = bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
+        let is_of_cluster = finding.nodes != Agreement::OtherNodes || finding.has_same_keys;
+        let bookings = bookings.filter(|_| is_of_cluster).unwrap_or_default();
         *self = Self {
             finding,
             out_since: (finding.state != State::Up).then(|| self.out_since.unwrap_or(began)),
@@ -274,6 +277,7 @@ impl Finding {
             return Ok(Self { state: State::Up, ..Self::default() });
         };
         let state = if other.reaches_node == Some(false) { State::NoNode } else { State::Up };
-        Ok(Self { state, nodes: own.compare_machines(&other), positions: own.compare(&other) })
+        let has_same_keys = own.has_same_keys(&other);
+        Ok(Self { state, nodes: own.compare_machines(&other), positions: own.compare(&other), has_same_keys })
     }
 }

@@ -93,7 +93,7 @@ fn the_keys_of_a_gateway_hold_until_its_list_turns_out_to_differ() {
     let addresses = ["http://a", "http://b"].map(|address| NodeAddress::parse(address).unwrap());
     let sibling = after("");
     let address_after = |positions, keys: &str| {
-        let finding = Finding { state: State::Up, nodes: Agreement::Same, positions };
+        let finding = Finding { state: State::Up, nodes: Agreement::Same, positions, ..Finding::default() };
         locked(&sibling.known).record(Some(finding), None, second(1));
         locked(&sibling.known).take_keys(keys.split_whitespace().map(str::to_owned).collect(), &addresses, &[]);
         sibling.address_of("y").map(|address| address.to_string())
@@ -129,7 +129,8 @@ fn the_keys_of_common_machines_hold_until_the_next_comparison() {
 fn a_full_gateway_keeps_what_was_known_about_it() {
     let own = gateway(&configuration("http://a", "")).lineup();
     let busy = Response::builder().status(503).body(json!({ "error": BUSY })).unwrap();
-    let finding = |state| Finding { state, nodes: Agreement::Same, positions: Agreement::OtherOrder };
+    let finding =
+        |state| Finding { state, nodes: Agreement::Same, positions: Agreement::OtherOrder, ..Finding::default() };
 
     for (before, now) in [(State::NoNode, State::NoNode), (State::Lost, State::Up)] {
         assert!(Finding::read(&busy, &own, finding(before), true) == Ok(finding(now)));
@@ -155,7 +156,7 @@ fn an_answer_without_a_report_is_another_kind_of_server_unless_the_gateway_has_g
 #[test]
 fn only_a_change_of_a_gateway_is_logged() {
     let sibling = after("");
-    let up = Finding { state: State::Up, nodes: Agreement::Same, positions: Agreement::Same };
+    let up = Finding { state: State::Up, nodes: Agreement::Same, positions: Agreement::Same, ..Finding::default() };
     let lost = Finding { state: State::Lost, ..Finding::default() };
 
     let lines = logged(|| {
