@@ -47,8 +47,8 @@ texts! {
             "sans lui, les réservations risquent de ne pas parvenir au leader",
             "without it, bookings might not get to the leader";
         why_hidden =
-            "cette page ne voit pas une passerelle\u{a0}: si elle fonctionne, ses voyageurs peuvent dépendre de ce nœud",
-            "this page cannot see one gateway: if that runs, its travellers may depend on this node";
+            "cette page ne peut pas savoir si les voyageurs de l’une des passerelles dépendent de ce nœud",
+            "this page cannot tell whether the travellers of one gateway depend on this node";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",
@@ -86,8 +86,8 @@ texts! {
 
         refused_title: Template<1> = t("Le cluster a besoin du {0}"), t("The cluster needs {0}");
         refused: Template<1> =
-            t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
-            t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First repair the other nodes and their links, or return them to service.");
+            t("Sans le {0}, les nœuds sains et en service ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
+            t("Without {0}, the nodes that are healthy and in service are no majority. First repair the other nodes and their links, or return them to service.");
         relied_on =
             "Les voyageurs d’une passerelle n’ont peut-être aucun autre nœud.",
             "The travellers of a gateway may have no other node.";

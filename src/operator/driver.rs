@@ -99,6 +99,8 @@ impl Driver {
             gateways.with(|_| ());
             count.map_or(1, |count| count + 1)
         });
+        let dissenting = Memo::new(move |_| operator.gateways.read().dissenting.clone());
+        Effect::new(move |_| gateways::go_around(&dissenting.read(), operator.api));
         Effect::new(move |_| {
             let list = lists.get();
             operator.cluster.track();
@@ -107,6 +109,7 @@ impl Driver {
                 Observation::Sight(self.sight()),
                 Observation::Visible(self.visible.get()),
                 Observation::Read(operator.has_read.get()),
+                Observation::NamesDisputed(!dissenting.read().is_empty()),
             ];
             untrack(|| {
                 if list != self.state.read_value().list {
@@ -141,7 +144,6 @@ impl Driver {
             operator.logbook.track();
             untrack(|| self.merge());
         });
-        Effect::new(move |_| operator.api.client().set_dissenting_gateways(&operator.gateways.read().with_other_nodes));
     }
 
     /// A monitor knows nodes by their positions, so each list has one of its own.
@@ -355,7 +357,7 @@ impl Driver {
         let mut records = std::mem::take(&mut self.state.write_value().records);
         records.take(loaded);
 
-        let dissenting = self.operator.gateways.read().with_other_nodes.clone();
+        let dissenting = self.operator.gateways.read().dissenting.clone();
         let (shared, sources) = records.merge(&dissenting);
         let api = self.operator.api;
         let (ids, site) = (self.operator.ids(), topology::behind_gateway());

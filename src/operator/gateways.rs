@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use leptos::prelude::location;
+use leptos::task::spawn_local;
 use monitor::Status;
 use serde_json::Value;
 use status_record::Incident;
@@ -35,6 +36,8 @@ pub(crate) struct GatewayTrouble {
     pub refusing: Vec<String>,
     /// They list other nodes than the gateway that reports, or the same in another order.
     pub with_other_nodes: Vec<String>,
+    /// Those of them that may mean other machines by the same keys. The rest only lack nodes, or have further ones.
+    pub dissenting: Vec<String>,
     /// The last request for their records has brought none.
     pub unread: Vec<String>,
     /// None of their records can be read.
@@ -51,7 +54,7 @@ impl GatewayTrouble {
     /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need. One that nobody
     /// here reaches looks the same whether it is dead or beyond a partition.
     pub fn hides_needs(&self) -> bool {
-        !self.unread.is_empty() || !self.lost.is_empty() || !self.blocked.is_empty()
+        [&self.unread, &self.lost, &self.blocked, &self.dissenting].iter().any(|origins| !origins.is_empty())
     }
 
     /// Returns those whose records do not load, although this browser reaches them.
@@ -98,8 +101,13 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
         return GatewayTrouble { is_asked: true, without_nodes, ..known };
     };
 
-    let mut trouble =
-        GatewayTrouble { is_asked: true, without_nodes: Vec::new(), with_other_nodes: Vec::new(), ..known };
+    let mut trouble = GatewayTrouble {
+        is_asked: true,
+        without_nodes: Vec::new(),
+        with_other_nodes: Vec::new(),
+        dissenting: Vec::new(),
+        ..known
+    };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
         if gateway["state"] == "no_node" || (gateway["state"] == "lost" && reach.get(origin) == Some(&false)) {
@@ -110,9 +118,20 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
         let agreement = gateway["machines"].as_str().or(gateway["nodes"].as_str());
         if matches!(agreement, Some("other_order" | "other_nodes")) {
             trouble.with_other_nodes.push(origin.to_owned());
+            if gateway["sameKeys"] != true {
+                trouble.dissenting.push(origin.to_owned());
+            }
         }
     }
     trouble
+}
+
+/// Keeps requests from the `dissenting` gateways. Other nodes may answer from now on, whose ids have to be known before one fails.
+pub(super) fn go_around(dissenting: &[String], api: ApiService) {
+    api.client().set_dissenting_gateways(dissenting);
+    if !dissenting.is_empty() {
+        spawn_local(api.perform_health_check());
+    }
 }
 
 /// Returns whether the last `checks` of all nodes have failed, and not at a gateway. One has last responded as itself at the
@@ -252,6 +271,17 @@ mod tests {
         let trouble = trouble_after(known, &answer, &BTreeMap::new());
         assert_eq!([trouble.with_other_nodes, trouble.lost], [vec!["b", "c"], vec!["d"]]);
         assert!(trouble.is_asked && trouble_after(GatewayTrouble::default(), &Value::Null, &BTreeMap::new()).is_asked);
+    }
+
+    /// Regression test: the only node that the travellers of such a gateway had was "safe to stop".
+    #[test]
+    fn a_gateway_with_other_nodes_hides_what_its_travellers_need_unless_its_keys_mean_the_same_machines() {
+        for has_same_keys in [false, true] {
+            let answer =
+                json!({ "gateways": [{ "origin": "b", "machines": "other_nodes", "sameKeys": has_same_keys }] });
+            let trouble = trouble_after(GatewayTrouble::default(), &answer, &BTreeMap::new());
+            assert_eq!((trouble.hides_needs(), trouble.with_other_nodes), (!has_same_keys, vec!["b".into()]));
+        }
     }
 
     #[test]

@@ -149,7 +149,7 @@ impl Records {
         has_more
     }
 
-    /// Merges the records. The `dissenting` gateways list other nodes.
+    /// Merges the records. The `dissenting` gateways may mean other nodes.
     pub fn merge(&self, dissenting: &[String]) -> (History, Sources) {
         let (others, agreeing): (Vec<_>, Vec<_>) =
             self.0.iter().partition(|record| dissenting.contains(&record.origin));

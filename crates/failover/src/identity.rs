@@ -202,8 +202,9 @@ impl Failover {
     #[doc(hidden)]
     pub fn forget_failed_duplicates(&mut self, now: Timestamp) {
         let answering = self.nodes.iter().filter(|node| node.last_probe_succeeded() && !node.is_gone());
-        let answering: Vec<NodeId> = answering.map(Node::physical_id).collect();
-        let is_failed_duplicate = |node: &Node| node.is_gone() && answering.contains(&node.physical_id());
+        let answering: Vec<&Arc<str>> = answering.filter_map(Node::member_id).collect();
+        let is_failed_duplicate =
+            |node: &Node| node.is_gone() && node.member_id().is_some_and(|id| answering.contains(&id));
         let failed: Vec<usize> =
             (0..self.nodes.len()).filter(|index| is_failed_duplicate(&self.nodes[*index])).collect();
         if failed.is_empty() {

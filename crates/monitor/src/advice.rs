@@ -218,7 +218,7 @@ impl Status {
         // Until its absence is confirmed, another gateway may turn out to take bookings through it.
         let is_confirmed = self.problem(Key::Absent(node)).is_some_and(|absence| absence.is_confirmed);
         let is_missed_everywhere = is_confirmed && status.elsewhere == Elsewhere::Unheard;
-        match (fault, status.failure) {
+        let remedy = match (fault, status.failure) {
             // The others elect a leader as soon as it is silent.
             (Fault::UnreachableLeader, _) if majority.can_elect && is_missed_everywhere => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
@@ -233,7 +233,11 @@ impl Status {
                 if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,
-        }
+        };
+
+        // The operator may know a sound machine by this name.
+        let may_harm = self.are_names_disputed && matches!(remedy, Remedy::Stop | Remedy::Restart);
+        if may_harm { Remedy::Unknown } else { remedy }
     }
 
     fn is_stop_ending(&self) -> bool {

@@ -31,6 +31,7 @@ pub struct Monitor {
     lookout: Lookout,
     confirmation: Confirmation,
     has_read: bool,
+    are_names_disputed: bool,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
     /// When a leader last said that it had a majority, while nothing stood against a booking.
@@ -50,6 +51,7 @@ impl Monitor {
             lookout: Lookout::new(now),
             confirmation: Confirmation::default(),
             has_read: false,
+            are_names_disputed: false,
             lacked_majority: None,
             led_at: None,
             failed_since: None,
@@ -112,6 +114,7 @@ impl Monitor {
                 }
             }
             Observation::Read(has_succeeded) => self.has_read = has_succeeded,
+            Observation::NamesDisputed(are_disputed) => self.are_names_disputed = are_disputed,
             Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
             Observation::Bookings(experience) => self.tracks.experience = experience,
             Observation::Node(node, facts) => {
@@ -220,7 +223,7 @@ impl Monitor {
     }
 
     fn stop<'a>(&'a self, diagnosis: &'a Diagnosis<'a>) -> Stop<'a> {
-        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read }
+        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read, led_at: self.led_at }
     }
 
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.
@@ -281,6 +284,7 @@ impl Monitor {
             can_serve,
             stops_recur: self.tracks.stops_recur(),
             was_last_stop_at_gateway: self.tracks.by_gateways.as_ref().is_some_and(|all| all.was_last_stop_at_gateway),
+            are_names_disputed: self.are_names_disputed,
             awaits_booking: self.awaits_booking(),
             has_unserved: self.has_unserved(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),

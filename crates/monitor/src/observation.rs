@@ -23,6 +23,8 @@ pub enum Observation {
     Recorded(Option<Recorded>),
     /// Whether the last of a page's regular reads has succeeded. It holds until the next such observation.
     Read(bool),
+    /// Whether the gateways may mean different machines by the same name.
+    NamesDisputed(bool),
     Sight(Sight),
     /// Whether a page is visible. It holds until the next such observation.
     Visible(bool),

@@ -175,6 +175,8 @@ pub struct Status {
     pub(crate) ways_to_leader: ReliedOn,
     /// See [`crate::Recorded::was_last_stop_at_gateway`].
     pub(crate) was_last_stop_at_gateway: bool,
+    /// See [`crate::Observation::NamesDisputed`].
+    pub(crate) are_names_disputed: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
     /// See [`crate::Experience::has_unserved`].

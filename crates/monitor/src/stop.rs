@@ -19,6 +19,8 @@ pub struct Stop<'a> {
     pub lookout: &'a Lookout,
     /// The last of a page's regular reads has succeeded.
     pub has_read: bool,
+    /// When a leader last said that it had a majority.
+    pub led_at: Option<Timestamp>,
 }
 
 /// What follows from that.
@@ -97,9 +99,21 @@ impl Stop<'_> {
             return Finding::Certain(Fault::Stopped);
         }
 
-        // With a majority that runs, this may be an election. A node that answers late may have won it since it spoke.
-        let may_have_won = |node: usize| quorum(node) == Some(true) && nodes[node].latency() >= Some(SLOW_FROM);
-        if entrances().any(may_have_won) { Finding::Unknown } else { Finding::Present(Fault::Stopped) }
+        // With a majority that runs, this may be an election.
+        if entrances().any(|node| self.may_have_won(node)) {
+            Finding::Unknown
+        } else {
+            Finding::Present(Fault::Stopped)
+        }
+    }
+
+    /// Returns whether a slow node has yet to answer a request that was sent after its leader had lost the majority. That request waits
+    /// for the one before it.
+    fn may_have_won(&self, node: usize) -> bool {
+        let latency = self.diagnosis.evidence()[node].latency().filter(|latency| *latency >= SLOW_FROM);
+        let is_outdated =
+            latency.zip(self.led_at).is_some_and(|(latency, at)| self.lookout.now.since(at) < 2 * latency);
+        is_outdated && self.diagnosis.peers.claims[node].quorum == Some(true)
     }
 
     /// Travellers may have a way to a leader that its peers reach. Only a gateway is on their way, so a page goes by the record.

@@ -327,3 +327,17 @@ fn a_node_that_is_added_in_front_gets_no_call_until_its_check_has_shown_its_clus
         assert_eq!(world.current() == 0, cluster == "ours");
     }
 }
+
+/// Regression test: with two swapped addresses, a frozen node was a member that the list lacks.
+#[test]
+fn a_failed_address_also_loses_its_id_if_that_answers_where_another_node_did_before() {
+    let mut world = named(&[(0, "ours"), (1, "ours"), (2, "ours")]);
+    world.reports[2] = of_cluster(1, "ours");
+    world.kill(1);
+    world.round();
+    world.advance(10_000);
+    world.command(|core, now| core.forget_failed_duplicates(now));
+
+    let nodes = world.snapshot().nodes;
+    assert!(nodes[2].balancer && nodes[1].health.as_ref().is_none_or(|health| health.node_id.is_none()));
+}

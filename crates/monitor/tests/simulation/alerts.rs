@@ -285,3 +285,26 @@ fn a_booking_ends_the_stop_of_a_gateway_however_soon_the_next_one_begins() {
         assert_eq!(observer.status().problem(Key::Stopped).is_none(), is_over);
     }
 }
+
+/// Regression test: for an administrator on a slow line, a whole outage merely "could not be confirmed".
+#[test]
+fn a_stop_is_told_although_a_slow_follower_goes_on_hearing_its_leader() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.lag_ms = 600..=600;
+    page.pass(20);
+    page.cluster.defects = vec![(3, Killed), (4, Killed), (2, Isolated)];
+    page.pass(30);
+    assert_eq!(page.told(Key::Stopped), (1, 0));
+}
+
+#[test]
+fn a_node_that_returns_cut_off_has_no_all_clear_until_it_has_rejoined() {
+    let mut page = with(&[(2, Killed)]);
+    page.cluster.defects = vec![(2, Isolated)];
+    page.pass(90);
+    assert_eq!(page.told(Key::Absent(2)), (1, 0));
+
+    page.cluster.defects.clear();
+    page.pass(90);
+    assert_eq!(page.told(Key::Absent(2)), (1, 1));
+}

@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Member, Pace, Remedy};
+use monitor::{Bookings, Member, Observation, Pace, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -216,4 +216,14 @@ fn bookings_stop_with_the_last_gateway_that_reaches_the_leader() {
     page.gateways[1].is_running = false;
     page.pass(15);
     assert!(page.status().is_stopped());
+}
+
+/// Regression test: with two addresses swapped at its gateway, the page had the sound node restarted instead of the frozen one.
+#[test]
+fn no_node_is_to_be_restarted_while_the_gateways_may_mean_different_machines_by_its_name() {
+    let mut page = watching(&[(2, Frozen)], &[0, 1, 2], true, false);
+    assert!(is_advised(&page, Remedy::Restart, &[2]));
+
+    page.hear(vec![Observation::NamesDisputed(true)]);
+    assert!(is_advised(&page, Remedy::Unknown, &[2]));
 }
