@@ -32,8 +32,9 @@ impl ObservedNode {
     /// Returns by what its peers may know it.
     pub(crate) fn listed<'a>(&'a self, report: Option<&'a NodeReport>) -> Listed<'a> {
         let reported = report.and_then(|report| report.view.as_ref()?.node_id.as_deref());
-        // The last report of a node that is down may be that of another, which has answered in its place.
-        let id = if self.state.is_down() { self.id.as_deref().or(reported) } else { reported.or(self.id.as_deref()) };
+        // The last report may be that of another node, which has answered in its place.
+        let is_outdated = self.state.is_down() || report.map(|report| report.answered) < self.last_checked;
+        let id = if is_outdated { self.id.as_deref().or(reported) } else { reported.or(self.id.as_deref()) };
         // One of another cluster gets no call, and so may stay down although it passes its checks.
         let is_left_by_foreign_node = self.foreign && self.last_seen < self.last_checked;
         Listed {
@@ -96,6 +97,18 @@ pub(crate) fn names<'a>(observed: &'a [ObservedNode], reports: &[&'a NodeReport]
 mod tests {
     use super::super::scene::Scene;
     use super::*;
+
+    /// Regression test: a frozen node was a member that the list lacks, because its last report had come through another gateway.
+    #[test]
+    fn a_node_has_the_id_of_its_health_check_if_that_is_newer_than_its_report() {
+        let scene = Scene::new(1);
+        let (node, report) = (&scene.observed[0], &scene.reports[&scene.observed[0].url]);
+        for (later_ms, id) in [(0, "0"), (1, "other")] {
+            let last_checked = Some(report.answered + failover::Duration::from_millis(later_ms));
+            let node = ObservedNode { id: Some("other".into()), last_checked, ..node.clone() };
+            assert_eq!(node.listed(Some(report)).id, Some(id));
+        }
+    }
 
     #[test]
     fn an_address_of_another_cluster_is_nameless_once_its_check_has_failed() {
