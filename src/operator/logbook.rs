@@ -157,10 +157,15 @@ pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str, 
     known.began
 }
 
-/// Moves the open incidents along with the clock, so that they keep their age. A maintenance may be dated by the cluster's.
+/// Moves the open incidents along with the clock, so that they keep their age, and with them those that have ended in their time. A
+/// maintenance may be dated by the cluster's clock, and an episode that has ended cannot be stored anew.
 fn set_back(all: &mut Vec<Incident>, step_ms: i64, changed: &mut Changes) {
-    let open: Vec<_> = all.extract_if(.., |one| one.is_open() && one.announced.is_none()).collect();
-    for mut incident in open {
+    let is_movable = |one: &Incident| one.announced.is_none() && (one.is_open() || !is_episode(one.kind));
+    let open = all.iter().filter(|one| one.is_open() && is_movable(one));
+    let Some(from_ms) = open.map(|one| one.began).min() else { return };
+
+    let moved: Vec<_> = all.extract_if(.., |one| is_movable(one) && one.span().end > from_ms).collect();
+    for mut incident in moved {
         changed.removed.extend(incident.stored_as);
         incident.shift(step_ms);
         changed.add(insert(all, incident));
@@ -311,10 +316,11 @@ mod tests {
         let (mut all, mut changed) = (Vec::new(), Changes::default());
         write(&mut all, down(0, Some(2_000)));
         write(&mut all, Incident { began: 9_000, ..down(1, None) });
+        write(&mut all, Incident { began: 9_500, ..down(2, Some(9_900)) });
 
         set_back(&mut all, -5_000, &mut changed);
-        assert_eq!(Vec::from_iter(all.iter().map(|one| one.began)), [4_000, 1_000]);
-        assert_eq!((changed.removed, changed.stored), (vec![9_000], vec![4_000]));
+        assert_eq!(Vec::from_iter(all.iter().map(|one| one.began)), [4_500, 4_000, 1_000]);
+        assert_eq!((changed.removed, changed.stored), (vec![9_500, 9_000], vec![4_500, 4_000]));
     }
 
     #[test]
