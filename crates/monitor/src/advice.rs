@@ -88,7 +88,7 @@ struct Majority {
     answers: bool,
     /// One of them reaches enough others to be elected.
     can_elect: bool,
-    /// Bookings need none of the nodes that have a problem.
+    /// Bookings are known to need none of the nodes that have a problem.
     is_dependable: bool,
     /// Bookings have stopped, and a node is there to confirm it.
     is_known_lost: bool,
@@ -126,7 +126,8 @@ impl Status {
         let majority = Majority {
             answers: self.short_of_majority() == 0,
             can_elect: self.can_elect(),
-            is_dependable: self.tolerance(&[]).is_some(),
+            is_dependable: self.tolerance(&[]).is_some()
+                && self.nodes.iter().all(|node| node.reports_quorum || !node.answers()),
             is_known_lost: self.is_stopped() && self.answering() > 0,
             is_failing_node_named: self.problems.iter().any(fails_reads)
                 && self.nodes.iter().all(|node| node.reports_quorum),

@@ -238,14 +238,20 @@ impl<'a> Diagnosis<'a> {
 
     pub fn isolation(&self, node: usize) -> Finding {
         match self.is_in_quorum(node) {
-            Some(false) if self.quorum_seen.is_some_and(|at| at + SAME_ROUND >= self.peers.claims[node].at) => {
-                Finding::Present(Fault::CutOff)
-            }
+            Some(false) if self.has_quorum_at(self.peers.claims[node].at) => Finding::Present(Fault::CutOff),
             // Without any majority, there is none to be cut off from.
             Some(false) => Finding::Unknown,
             Some(true) => Finding::present_if(self.is_left_behind(node), Fault::CutOff),
             None => Finding::Absent,
         }
+    }
+
+    /// Returns whether a node has said in the round of this time that it follows a working leader. The rounds of a slow one are longer.
+    fn has_quorum_at(&self, at: Timestamp) -> bool {
+        self.witnesses().filter(|node| self.is_in_quorum(*node) == Some(true)).any(|node| {
+            let latency = self.nodes[node].latency().unwrap_or_default();
+            self.peers.claims[node].at + SAME_ROUND + 2 * latency >= at
+        })
     }
 
     /// Returns since when only another gateway reaches a node, while a majority goes on without it. That gateway is on its side of

@@ -33,11 +33,12 @@ impl Status {
         self.spares(&self.addresses_of(node))
     }
 
-    /// Returns whether the nodes that remain without the `stopped` one may be parted unseen. Nothing shows a cut between two that do not
-    /// report their majority, as halfway through an upgrade.
+    /// Returns whether the nodes that remain without the `stopped` one may be parted unseen. Only one end of a link may test
+    /// it, so a single node that gives no report can hide a cut.
     pub fn is_majority_untold(&self, stopped: Option<usize>) -> bool {
-        let silent = self.nodes_where(|node| node.answers() && !node.reports_quorum);
-        !self.reports_quorum || silent.into_iter().filter(|node| Some(*node) != stopped).count() > 1
+        let silent =
+            self.nodes_where(|node| node.answers() && (!node.reports_quorum || node.unreported_since.is_some()));
+        !self.reports_quorum || silent.into_iter().any(|node| Some(node) != stopped)
     }
 
     /// Returns the entries of the list that lead to the same machine.
@@ -191,14 +192,14 @@ mod tests {
 
     /// Regression test: the only upgraded node was "safe to stop", while the link between the others was cut.
     #[test]
-    fn the_majority_is_untold_if_two_of_the_remaining_nodes_do_not_report_it() {
+    fn the_majority_is_untold_if_one_of_the_remaining_nodes_does_not_report_it() {
         let node = |reports_quorum| NodeStatus {
             contact: Contact::Steady,
             is_member: true,
             reports_quorum,
             ..NodeStatus::default()
         };
-        let status = Status { nodes: [true, false, false].map(node).into(), reports_quorum: true, ..Status::default() };
+        let status = Status { nodes: [true, false, true].map(node).into(), reports_quorum: true, ..Status::default() };
         assert_eq!([None, Some(0), Some(1)].map(|stopped| status.is_majority_untold(stopped)), [true, true, false]);
     }
 

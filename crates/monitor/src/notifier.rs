@@ -207,11 +207,6 @@ fn may_last(key: Key, status: &Status) -> bool {
         return true;
     }
 
-    // A node that has started without its links is not back.
-    if matches!(key, Key::Absent(node) if status.problem(Key::CutOff(node)).is_some()) {
-        return true;
-    }
-
     let is_unsteady = |node: &usize| {
         let is_unstable = status.problem(Key::Unstable(*node)).is_some();
         is_unstable

@@ -1,6 +1,6 @@
 //! The wording for incidents.
 
-use monitor::{Advice, Alert, Bookings, Failing, Fault, Key, Problem, Status};
+use monitor::{Advice, Alert, Bookings, Failing, Fault, Key, Problem, Status, Subject};
 use status_record::{End, Kind};
 
 use super::advice::{remedy, shown};
@@ -91,6 +91,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
             fault => resolved(matter(Kind::of(fault), false, &with_article(&nodes), nodes.len())),
         });
     }
+    sentences.extend(name_problems(&remaining_problems(alert, status)));
     sentences.push(tally(status));
 
     // Any of the known problems may be the one that has to be mended for bookings to resume.
@@ -102,6 +103,17 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     let news = sentences.join(" ");
     let have_resumed = alert.ended.iter().any(|problem| problem.key.is_of_bookings()) && !alert.was_way_at_fault;
     if have_resumed { news } else { after_bookings(status, &news) }
+}
+
+/// Returns the other problems of the nodes that get an all-clear, which would otherwise seem well.
+fn remaining_problems(alert: &Alert, status: &Status) -> Vec<Problem> {
+    let remains = |problem: &Problem| {
+        let is_of_same_node = |ended: &Problem| ended.key.subject() == problem.key.subject();
+        matches!(problem.key.subject(), Subject::Node(_))
+            && alert.ended.iter().any(is_of_same_node)
+            && alert.began.iter().all(|new| new.key != problem.key)
+    };
+    status.problems.iter().copied().filter(remains).collect()
 }
 
 #[cfg(test)]
@@ -196,6 +208,13 @@ mod tests {
             told(&[], &[problem(Key::Stopped, Fault::Stopped)], &status),
             "A majority answers again, but it is not confirmed that bookings have resumed. 3 of 3 nodes answer."
         );
+    }
+
+    #[test]
+    fn the_all_clear_for_a_dead_node_says_that_it_has_returned_cut_off() {
+        let status = with_problems(&[(Key::CutOff(2), Fault::CutOff, Remedy::RepairLink)]);
+        let text = told(&[], &[problem(Key::Absent(2), Fault::Down(None))], &status);
+        assert!(text.contains("Resolved: Node 2 was down. Node 2 is cut off from the majority."), "{text}");
     }
 
     #[test]

@@ -1,11 +1,11 @@
 //! What an operator is told, and when. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Alert, Bookings, Experience, Failing, Fault, Key, Notifier, Observation, Sight};
+use monitor::{Alert, Bookings, Experience, Failing, Fault, Key, Notifier, Observation, Remedy, Sight};
 
 use crate::cases::{faults, summary, told, watching, with};
-use crate::cluster::Cluster;
 use crate::cluster::Defect::*;
+use crate::cluster::{Class, Cluster, Effect};
 use crate::observer::{Observer, REFUSED};
 use crate::page::{Page, SECOND};
 
@@ -297,14 +297,23 @@ fn a_stop_is_told_although_a_slow_follower_goes_on_hearing_its_leader() {
     assert_eq!(page.told(Key::Stopped), (1, 0));
 }
 
+/// Regression test: the node that was cut off was the only "healthy" one.
 #[test]
-fn a_node_that_returns_cut_off_has_no_all_clear_until_it_has_rejoined() {
-    let mut page = with(&[(2, Killed)]);
-    page.cluster.defects = vec![(2, Isolated)];
-    page.pass(90);
-    assert_eq!(page.told(Key::Absent(2)), (1, 0));
+fn a_quick_node_is_found_cut_off_from_slow_ones() {
+    let slow = Requests(Class::All, Effect::Delay(2_200), 100);
+    let mut page = with(&[(1, slow), (2, slow)]);
+    page.cluster.defects.push((0, Isolated));
+    page.pass(30);
+    assert_eq!(page.told(Key::CutOff(0)), (1, 0));
+}
 
-    page.cluster.defects.clear();
-    page.pass(90);
-    assert_eq!(page.told(Key::Absent(2)), (1, 1));
+/// Regression test: bookings stopped with that restart, because the third node had no links.
+#[test]
+fn a_silent_node_is_not_to_be_restarted_if_the_others_do_not_report_their_majority() {
+    let mut page = with(&[]);
+    page.cluster.is_terse = true;
+    page.pass(60);
+    page.cluster.defects = vec![(1, Frozen)];
+    page.pass(30);
+    assert_eq!(Vec::from_iter(page.status().advice.iter().map(|advice| advice.remedy)), [Remedy::Unknown]);
 }
