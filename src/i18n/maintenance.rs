@@ -28,8 +28,8 @@ texts! {
         ready = "en maintenance\u{a0}: arrêt sans risque", "out of service: safe to stop";
         unused = "en maintenance\u{a0}: n’est plus utilisé", "out of service: no longer used";
         why_untold =
-            "les autres ne disent pas s’ils forment une majorité\u{a0}; lisez leurs journaux avant de l’arrêter",
-            "the others do not report whether they are a majority; read their logs before you stop it";
+            "les autres n’indiquent pas tous qui ils atteignent\u{a0}; lisez leurs journaux avant de l’arrêter",
+            "not all others report whom they reach; read their logs before you stop it";
         stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
         silent = "en maintenance\u{a0}: ne répond pas", "out of service: no answer";
         unreached = "en maintenance\u{a0}: en marche, mais injoignable", "out of service: running, but unreachable";
@@ -68,8 +68,12 @@ texts! {
         cancel = "Annuler", "Cancel";
         close = "Fermer", "Close";
         effect: Template<1> =
-            t("Les pages de tous les utilisateurs quittent le {0}. S’il est leader, un autre nœud le devient. Les voyageurs ne remarquent rien. Sa ligne indiquera quand il peut être arrêté."),
-            t("Everybody’s pages leave {0}. If it is the leader, another node takes the lead. Travellers notice nothing. Its row will say when it is safe to stop.");
+            t("Les pages de tous les utilisateurs quittent le {0}. S’il est leader, un autre nœud le devient. Sa ligne indiquera quand il peut être arrêté."),
+            t("Everybody’s pages leave {0}. If it is the leader, another node takes the lead. Its row will say when it is safe to stop.");
+        unnoticed = "Les voyageurs ne remarquent rien.", "Travellers notice nothing.";
+        may_be_noticed =
+            "Cette page ne peut pas savoir de quels nœuds dépendent les voyageurs de l’une des passerelles\u{a0}: leurs réservations peuvent échouer.",
+            "This page cannot tell which nodes the travellers of one gateway depend on, so their bookings may fail.";
         none_to_spare =
             "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations peuvent s’interrompre.",
             "If another node fails while it is stopped, bookings may stop.";
@@ -108,8 +112,8 @@ texts! {
             "Ce serveur ne peut pas changer de leader à la demande\u{a0}: arrêter le leader coûte une élection, pendant laquelle les réservations attendent. Une réservation en cours peut être à refaire.",
             "This backend cannot hand over its leadership: stopping the leader costs an election, during which bookings wait. One that is under way may have to be made again.";
         untold =
-            "Les autres nœuds répondent, mais n’indiquent pas s’ils s’atteignent entre eux\u{a0}: vérifiez-le avant d’arrêter celui-ci.",
-            "The other nodes answer, but do not report whether they reach each other: check that before you stop this one.";
+            "Les autres nœuds répondent, mais n’indiquent pas tous s’ils s’atteignent entre eux\u{a0}: vérifiez-le avant d’arrêter celui-ci.",
+            "The other nodes answer, but not all report whether they reach each other: check that before you stop this one.";
 
         taken_out: Template<1> = t("Les pages de tous les utilisateurs quittent le {0}."), t("Everybody’s pages are leaving {0}.");
         /// Begins a sentence.

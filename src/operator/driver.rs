@@ -357,13 +357,13 @@ impl Driver {
         let mut records = std::mem::take(&mut self.state.write_value().records);
         records.take(loaded);
 
-        let dissenting = self.operator.gateways.read().dissenting.clone();
-        let (shared, sources) = records.merge(&dissenting);
+        let (shared, sources) = records.merge(&self.operator.gateways.read());
         let api = self.operator.api;
         let (ids, site) = (self.operator.ids(), topology::behind_gateway());
         let observations = shared.observations(&ids, sources.last_booking_ms, browser_ms(api), api.now());
         let trouble = GatewayTrouble {
             unread: sources.unread(),
+            has_unrecorded: topology::gateways().len() > sources.gateways.len().max(1),
             are_records_unreadable: sources.are_unreadable(),
             full: records.saying(|page| page.is_full),
             refusing: records.saying(|page| page.refuses_pages),

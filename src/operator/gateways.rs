@@ -40,6 +40,8 @@ pub(crate) struct GatewayTrouble {
     pub dissenting: Vec<String>,
     /// The last request for their records has brought none.
     pub unread: Vec<String>,
+    /// The site has several, and one of them keeps no record.
+    pub has_unrecorded: bool,
     /// None of their records can be read.
     pub are_records_unreadable: bool,
     /// They were added after the page had opened, whose security policy keeps it from connecting to them.
@@ -52,9 +54,9 @@ pub(crate) struct GatewayTrouble {
 
 impl GatewayTrouble {
     /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need. One that nobody
-    /// here reaches looks the same whether it is dead or beyond a partition.
+    /// here reaches looks the same whether it is dead or beyond a partition. One with another list does not say what that lacks.
     pub fn hides_needs(&self) -> bool {
-        [&self.unread, &self.lost, &self.blocked, &self.dissenting].iter().any(|origins| !origins.is_empty())
+        [&self.unread, &self.lost, &self.blocked, &self.with_other_nodes].iter().any(|origins| !origins.is_empty())
     }
 
     /// Returns those whose records do not load, although this browser reaches them.
@@ -275,12 +277,12 @@ mod tests {
 
     /// Regression test: the only node that the travellers of such a gateway had was "safe to stop".
     #[test]
-    fn a_gateway_with_other_nodes_hides_what_its_travellers_need_unless_its_keys_mean_the_same_machines() {
+    fn a_gateway_with_other_nodes_hides_what_its_travellers_need_and_dissents_unless_its_keys_mean_the_same_machines() {
         for has_same_keys in [false, true] {
             let answer =
                 json!({ "gateways": [{ "origin": "b", "machines": "other_nodes", "sameKeys": has_same_keys }] });
             let trouble = trouble_after(GatewayTrouble::default(), &answer, &BTreeMap::new());
-            assert_eq!((trouble.hides_needs(), trouble.with_other_nodes), (!has_same_keys, vec!["b".into()]));
+            assert_eq!((trouble.hides_needs(), trouble.dissenting.is_empty()), (true, has_same_keys));
         }
     }
 

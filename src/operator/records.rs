@@ -9,6 +9,7 @@ use leptos::prelude::location;
 use status_record::{History, Machines, Page, Replica, Storage};
 
 use super::browser_ms;
+use super::gateways::GatewayTrouble;
 use crate::api_service::ApiService;
 use crate::api_service::browser::{StatusAnswer, gateway_status};
 use crate::config::topology;
@@ -149,12 +150,16 @@ impl Records {
         has_more
     }
 
-    /// Merges the records. The `dissenting` gateways may mean other nodes.
-    pub fn merge(&self, dissenting: &[String]) -> (History, Sources) {
+    /// Merges the records. Only a part counts of those whose gateways list other nodes.
+    pub fn merge(&self, trouble: &GatewayTrouble) -> (History, Sources) {
         let (others, agreeing): (Vec<_>, Vec<_>) =
-            self.0.iter().partition(|record| dissenting.contains(&record.origin));
-        let of_others: Vec<Replica> =
-            others.iter().flat_map(|record| &record.replica).map(Replica::only_failing_bookings).collect();
+            self.0.iter().partition(|record| trouble.with_other_nodes.contains(&record.origin));
+        let part = |record: &Record| {
+            let replica = record.replica.as_ref()?;
+            let dissents = trouble.dissenting.contains(&record.origin);
+            Some(if dissents { replica.only_failing_bookings() } else { replica.without_unlisted_members() })
+        };
+        let of_others: Vec<Replica> = others.into_iter().filter_map(part).collect();
         let replicas = Replica::distinct(agreeing.iter().flat_map(|record| &record.replica).chain(&of_others));
         let machines = Machines {
             ids: &topology::behind_gateway(),
@@ -284,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn the_records_of_gateways_with_other_nodes_do_not_count_and_a_silent_one_has_no_storage() {
+    fn the_records_of_dissenting_gateways_do_not_count_and_a_silent_one_has_no_storage() {
         let record = |origin: &str, booked_ms| {
             let mut replica = Replica::default();
             let page = Page { storage: Storage::Disk, last_booking_anywhere: Some(booked_ms), ..Page::default() };
@@ -294,12 +299,15 @@ mod tests {
         let mut records = Records(vec![record("a", 1_000), record("b", 2_000), record("c", 3_000)]);
         records.0[0].replica.iter_mut().for_each(Replica::lose);
 
-        let (_, sources) = records.merge(&["c".into()]);
+        let others = vec!["b".into(), "c".into()];
+        let trouble =
+            GatewayTrouble { with_other_nodes: others, dissenting: vec!["c".into()], ..GatewayTrouble::default() };
+        let (_, sources) = records.merge(&trouble);
         assert_eq!(sources.last_booking_ms, Some(2_000));
         assert_eq!(sources.gateways[..2], [("a".into(), None), ("b".into(), Some(Storage::Disk))]);
         assert!(!sources.are_unreadable() && !Sources::default().are_unreadable());
 
         records.0.truncate(1);
-        assert!(records.merge(&[]).1.are_unreadable());
+        assert!(records.merge(&GatewayTrouble::default()).1.are_unreadable());
     }
 }

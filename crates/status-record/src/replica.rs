@@ -104,6 +104,15 @@ impl Replica {
         Self { origin: self.origin.clone(), page, ..*self }
     }
 
+    /// Returns what counts of the record of a gateway whose list is shorter or longer. A member that it lacks may be in the browser's.
+    pub fn without_unlisted_members(&self) -> Self {
+        let mut replica = self.clone();
+        for entries in [&mut replica.page.open, &mut replica.page.ended] {
+            entries.retain(|entry| entry.kind != Kind::UnlistedDown);
+        }
+        replica
+    }
+
     /// Returns one replica of each record, the newest if it has been lost. The address of a dead gateway may have moved to another.
     pub fn distinct<'a>(all: impl IntoIterator<Item = &'a Self>) -> Vec<&'a Self> {
         let mut distinct: Vec<&Self> = Vec::new();

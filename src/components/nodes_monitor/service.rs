@@ -29,10 +29,12 @@ pub(super) struct Evidence {
     pub is_last_way_to_leader: bool,
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
-    /// The others do not report their majority, so it is only known that they answer.
+    /// Not all others report their majority and their links.
     pub is_majority_untold: bool,
-    /// This browser cannot load the record of a gateway, or does not know which nodes that means.
+    /// This browser cannot load the record of a gateway, or that lists the nodes differently.
     pub are_needs_hidden: bool,
+    /// One of several gateways keeps no record, so waiting would not tell more.
+    pub are_needs_unrecorded: bool,
     pub answers: bool,
     /// It does not refuse connections either, so it may be frozen.
     pub is_silent: bool,
@@ -81,11 +83,10 @@ impl Evidence {
                 status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
             }
             (true, true, true) if self.are_needs_hidden => status(Progress::Leaving, text.leaving, text.why_hidden),
-            (true, true, true) if self.is_majority_untold => status(
-                Progress::Ready,
-                text.unused,
-                if self.may_be_forgotten { text.why_forgotten } else { text.why_untold },
-            ),
+            (true, true, true) if self.is_majority_untold || self.are_needs_unrecorded => {
+                let why = if self.is_majority_untold { text.why_untold } else { text.why_hidden };
+                status(Progress::Ready, text.unused, if self.may_be_forgotten { text.why_forgotten } else { why })
+            }
             (true, true, answers) if self.may_be_forgotten => {
                 status(Progress::Ready, if answers { text.ready } else { absent }, text.why_forgotten)
             }
@@ -151,6 +152,7 @@ mod tests {
             (Evidence { are_bookings_in_doubt: true, ..ready }, text.leaving, problems().why_unconfirmed),
             (Evidence { are_needs_hidden: true, ..ready }, text.leaving, text.why_hidden),
             (Evidence { is_majority_untold: true, ..ready }, text.unused, text.why_untold),
+            (Evidence { are_needs_unrecorded: true, ..ready }, text.unused, text.why_hidden),
             (by_file, text.leaving, text.why_waits),
             (Evidence { is_known_to_all: true, ..by_file }, text.ready, text.why_election),
             (Evidence { may_be_forgotten: true, ..ready }, text.ready, text.why_forgotten),

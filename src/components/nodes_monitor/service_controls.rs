@@ -93,6 +93,7 @@ impl ServiceControls {
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             is_majority_untold: self.operator.status().is_majority_untold(Some(index)),
             are_needs_hidden: self.operator.gateways().hides_needs(),
+            are_needs_unrecorded: self.operator.gateways().has_unrecorded,
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),
             runs_unreached: node.contact == Contact::Lost && !node.is_gone(),
@@ -243,15 +244,23 @@ impl ServiceControls {
                 self.send(asked);
             }
         };
+        let is_majority_untold =
+            move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
+        let for_travellers = move || {
+            let gateways = self.operator.gateways();
+            if gateways.hides_needs() || gateways.has_unrecorded {
+                maintenance().may_be_noticed
+            } else {
+                maintenance().unnoticed
+            }
+        };
         let risk = move || match spare.get() {
-            Some(count @ 1..) => maintenance().to_spare.of(count).number(count as u64),
+            Some(count @ 1..) if !is_majority_untold() => maintenance().to_spare.of(count).number(count as u64),
             _ => maintenance().none_to_spare.to_owned(),
         };
         let by_file = is(|asked, is_refused| asked.is_by_file && !is_refused);
         self.wait_for_file(by_file);
         let takes_out = move || asked.get().is_some_and(|asked| asked.takes_out);
-        let is_majority_untold =
-            move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
         let file_title = move || {
             (if takes_out() { maintenance().file_title } else { maintenance().file_back_title }).fill([&name()])
         };
@@ -280,7 +289,7 @@ impl ServiceControls {
                 yes=Signal::derive(move || maintenance().accept)
             >
                 <p>{move || maintenance().effect.fill([&name()])}</p>
-                <p>{risk}</p>
+                <p>{move || format!("{} {}", for_travellers(), risk())}</p>
                 <Field
                     id="maintenance-reason"
                     kind=FieldKind::TEXT.optional()

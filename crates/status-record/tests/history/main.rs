@@ -334,6 +334,12 @@ fn of_a_gateway_with_other_nodes_only_the_bookings_that_fail_there_count() {
     assert_eq!(facts(&[&own, &other]), [(Down, 100, 200), (FailingBookings, 900, NOW)]);
 }
 
+#[test]
+fn the_members_that_only_one_gateway_lacks_are_not_listed_as_down_a_second_time() {
+    let shorter = gateway(&[(Watched, 1, NOW), (UnlistedDown, 100, 200)]).without_unlisted_members();
+    assert_eq!(facts(&[&shorter]), []);
+}
+
 /// Regression test: a sound node became "unstable" with the restart of the gateway that had always reached it.
 #[test]
 fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_three_minutes_after_a_long_one() {
