@@ -28,8 +28,8 @@ texts! {
         ready = "en maintenance\u{a0}: arrêt sans risque", "out of service: safe to stop";
         unused = "en maintenance\u{a0}: n’est plus utilisé", "out of service: no longer used";
         why_untold =
-            "les autres n’indiquent pas tous qui ils atteignent\u{a0}; lisez leurs journaux avant de l’arrêter",
-            "not all others report whom they reach; read their logs before you stop it";
+            "les autres n’indiquent pas tous l’état de leurs liaisons\u{a0}; lisez leurs journaux avant de l’arrêter",
+            "not all others report on their links; read their logs before you stop it";
         stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
         silent = "en maintenance\u{a0}: ne répond pas", "out of service: no answer";
         unreached = "en maintenance\u{a0}: en marche, mais injoignable", "out of service: running, but unreachable";

@@ -460,6 +460,7 @@ impl Driver {
         publish(operator.history, History::default());
         publish(operator.sources, Sources::default());
         publish(operator.gateways, GatewayTrouble::default());
+        gateways::go_around(&[], operator.api);
         publish(operator.absences, Absences::default());
         publish(operator.matrix, OpinionMatrix::default());
         publish(operator.round, Round::default());

@@ -83,8 +83,8 @@ impl Replica {
         self.is_lost = true;
     }
 
-    /// Returns what counts of the record of a gateway whose keys may mean other machines. It may even have
-    /// watched another cluster, but the travellers whose bookings fail there are those of this site.
+    /// Returns what counts of the record of a gateway whose keys may mean other machines. It may even have watched another cluster,
+    /// but the travellers whose bookings fail there are those of this site.
     pub fn only_failing_bookings(&self) -> Self {
         let failing = |all: &[Entry]| all.iter().filter(|entry| entry.kind == Kind::FailingBookings).cloned().collect();
         let page = Page {
