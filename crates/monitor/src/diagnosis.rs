@@ -238,7 +238,7 @@ impl<'a> Diagnosis<'a> {
 
     pub fn isolation(&self, node: usize) -> Finding {
         match self.is_in_quorum(node) {
-            Some(false) if self.has_quorum_at(self.peers.claims[node].at) => Finding::Present(Fault::CutOff),
+            Some(false) if self.has_quorum_beside(node) => Finding::Present(Fault::CutOff),
             // Without any majority, there is none to be cut off from.
             Some(false) => Finding::Unknown,
             Some(true) => Finding::present_if(self.is_left_behind(node), Fault::CutOff),
@@ -246,12 +246,15 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Returns whether a node has said in the round of this time that it follows a working leader. The rounds of a slow one are longer.
-    fn has_quorum_at(&self, at: Timestamp) -> bool {
-        self.witnesses().filter(|node| self.is_in_quorum(*node) == Some(true)).any(|node| {
-            let latency = self.nodes[node].latency().unwrap_or_default();
-            self.peers.claims[node].at + SAME_ROUND + 2 * latency >= at
-        })
+    /// Returns whether another node follows a working leader, by what it has said in the same round as this one. The word of a slow
+    /// peer is older, and counts only if it already misses this node.
+    fn has_quorum_beside(&self, node: usize) -> bool {
+        let at = self.peers.claims[node].at;
+        let is_late_witness = |peer: usize| {
+            let latency = self.nodes[peer].latency().unwrap_or_default();
+            self.is_in_quorum(peer) == Some(true) && self.peers.claims[peer].at + SAME_ROUND + 2 * latency >= at
+        };
+        self.quorum_seen.is_some_and(|seen| seen + SAME_ROUND >= at) || self.peers.missed_by(node).any(is_late_witness)
     }
 
     /// Returns since when only another gateway reaches a node, while a majority goes on without it. That gateway is on its side of

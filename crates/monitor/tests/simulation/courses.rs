@@ -236,3 +236,15 @@ fn a_node_that_keeps_failing_bookings_stays_unstable_if_only_some_of_its_pauses_
     })
     .expect("all holds");
 }
+
+#[test]
+fn the_old_word_of_a_slow_node_does_not_make_a_sound_one_cut_off() {
+    let course = Course::Recurring { on: 21, off: 14 };
+    let mut faults = Vec::from([0, 2, 3].map(|node| Fault { node, defect: Defect::Isolated, begins: 2, course }));
+    for (node, effect, begins) in [(3, Effect::Delay(3_560), 17), (0, Effect::Hang, 25)] {
+        faults.push(Fault { node, defect: Defect::Requests(Class::All, effect, 100), begins, course: Course::Lasting });
+    }
+
+    let hinting = vec![0, 1, 2, 3];
+    tell(&Story { size: 4, hinting, faults, colleague_opens: Some(56), ..Story::default() }).expect("all holds");
+}
