@@ -288,8 +288,8 @@ impl ServiceControls {
                 no=Signal::derive(move || maintenance().cancel)
                 yes=Signal::derive(move || maintenance().accept)
             >
-                <p>{move || maintenance().effect.fill([&name()])}</p>
-                <p>{move || format!("{} {}", for_travellers(), risk())}</p>
+                <p>{move || format!("{} {}", maintenance().effect.fill([&name()]), for_travellers())}</p>
+                <p>{risk}</p>
                 <Field
                     id="maintenance-reason"
                     kind=FieldKind::TEXT.optional()
