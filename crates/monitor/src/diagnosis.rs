@@ -251,10 +251,15 @@ impl<'a> Diagnosis<'a> {
     fn has_quorum_beside(&self, node: usize) -> bool {
         let at = self.peers.claims[node].at;
         let is_late_witness = |peer: usize| {
-            let latency = self.nodes[peer].latency().unwrap_or_default();
-            self.is_in_quorum(peer) == Some(true) && self.peers.claims[peer].at + SAME_ROUND + 2 * latency >= at
+            self.is_in_quorum(peer) == Some(true)
+                && self.peers.claims[peer].at + SAME_ROUND + self.news_take(peer) >= at
         };
         self.quorum_seen.is_some_and(|seen| seen + SAME_ROUND >= at) || self.peers.missed_by(node).any(is_late_witness)
+    }
+
+    /// Returns how long news from a node may take. The request that brings it waits for the one before it.
+    pub fn news_take(&self, node: usize) -> Duration {
+        2 * self.nodes[node].latency().unwrap_or_default()
     }
 
     /// Returns since when only another gateway reaches a node, while a majority goes on without it. That gateway is on its side of

@@ -107,13 +107,11 @@ impl Stop<'_> {
         }
     }
 
-    /// Returns whether a slow node has yet to answer a request that was sent after its leader had lost the majority. That request waits
-    /// for the one before it.
+    /// Returns whether a slow node has yet to answer a request that was sent after its leader had lost the majority.
     fn may_have_won(&self, node: usize) -> bool {
-        let latency = self.diagnosis.evidence()[node].latency().filter(|latency| *latency >= SLOW_FROM);
-        let is_outdated =
-            latency.zip(self.led_at).is_some_and(|(latency, at)| self.lookout.now.since(at) < 2 * latency);
-        is_outdated && self.diagnosis.peers.claims[node].quorum == Some(true)
+        let is_slow = self.diagnosis.evidence()[node].latency() >= Some(SLOW_FROM);
+        let is_outdated = self.led_at.is_some_and(|at| self.lookout.now.since(at) < self.diagnosis.news_take(node));
+        is_slow && is_outdated && self.diagnosis.peers.claims[node].quorum == Some(true)
     }
 
     /// Travellers may have a way to a leader that its peers reach. Only a gateway is on their way, so a page goes by the record.

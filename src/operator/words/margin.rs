@@ -26,11 +26,11 @@ pub fn margin(status: &Status) -> Option<String> {
     }
 
     let doubt = doubt_about_unlisted(status);
-    let sentence = match (status.may_fail()?, status.missing().is_empty()) {
-        (0, _) => without_spare(status),
-        (1, true) => text.one_may_fail.to_owned(),
-        (spare, true) => text.may_fail.of(spare).number(spare as u64),
-        (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
+    let sentence = match status.may_fail()? {
+        0 => without_spare(status),
+        spare if !status.missing().is_empty() => text.more_may_fail.of(spare).number(spare as u64),
+        1 => text.one_may_fail.to_owned(),
+        spare => text.may_fail.of(spare).number(spare as u64),
     };
 
     Some([sentence].into_iter().chain(doubt).collect::<Vec<_>>().join(" "))

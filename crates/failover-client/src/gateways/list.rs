@@ -138,7 +138,9 @@ impl GatewayList {
         let silent_through = node.and_then(|node| self.silent_through.get(node));
         let place = self.listed.iter().position(|gateway| Some(gateway) == silent_through);
         let mut order = self.beginning_at(place.map_or(position, |place| place + 1));
-        order[..self.listed.len()].sort_by_key(|gateway| self.dissents(*gateway));
+        if order.iter().any(|gateway| self.dissents(*gateway)) {
+            failover::sort::by_key(&mut order[..self.listed.len()], |gateway| self.dissents(*gateway));
+        }
         order
     }
 

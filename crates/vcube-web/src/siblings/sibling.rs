@@ -65,7 +65,7 @@ pub struct Finding {
     pub nodes: Agreement,
     /// How it compares for those of earlier versions, which know only positions.
     pub positions: Agreement,
-    /// See [`Lineup::has_same_keys`].
+    /// Of one with other nodes: see [`Lineup::has_same_keys`].
     pub has_same_keys: bool,
 }
 
@@ -277,7 +277,8 @@ impl Finding {
             return Ok(Self { state: State::Up, ..Self::default() });
         };
         let state = if other.reaches_node == Some(false) { State::NoNode } else { State::Up };
-        let has_same_keys = own.has_same_keys(&other);
-        Ok(Self { state, nodes: own.compare_machines(&other), positions: own.compare(&other), has_same_keys })
+        let nodes = own.compare_machines(&other);
+        let has_same_keys = nodes == Agreement::OtherNodes && own.has_same_keys(&other);
+        Ok(Self { state, nodes, positions: own.compare(&other), has_same_keys })
     }
 }
