@@ -42,10 +42,10 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
     // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
     let lost = operator.select(move |now| operator.gateways().sentence(now));
     let is_headline = operator.select(move |now| operator.gateways().is_the_only_trouble(now));
-    let caveat = operator.select(move |_| operator.gateways().caveat());
+    let caveats = operator.select(move |now| operator.gateways().caveats(now));
     let also_lost = move || {
-        let sentences = [lost.get().filter(|_| !is_headline.get()), caveat.get().map(str::to_owned)];
-        sentences.into_iter().flatten().map(|sentence| sentence + " ").collect::<String>()
+        let lost = lost.get().filter(|_| !is_headline.get());
+        lost.as_deref().into_iter().chain(caveats.get()).map(|sentence| format!("{sentence} ")).collect::<String>()
     };
     let title = operator.select(move |now| match lost.get().filter(|_| is_headline.get()) {
         Some(lost) if operator.gateways().may_hide_failures() => lost,

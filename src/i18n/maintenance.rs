@@ -158,11 +158,11 @@ texts! {
             Counted { one: t("Gateway {0} lists the nodes differently."), many: t("Gateways {0} list the nodes differently.") };
         may_confuse_nodes = "Cette page peut prendre un nœud pour un autre.", "This page may take one node for another.";
         same_nodes_advice =
-            "Donnez les mêmes options --node, dans le même ordre, à toutes les passerelles.",
-            "Give all gateways the same --node options, in the same order.";
+            "Donnez les mêmes nœuds, dans le même ordre, à toutes les passerelles.",
+            "Give all gateways the same nodes, in the same order.";
         no_node_advice =
-            "Vérifiez ses options --node, et le réseau entre elle et les nœuds.",
-            "Check its --node options, and the network between it and the nodes.";
+            "Vérifiez sa liste de nœuds, et le réseau entre elle et les nœuds.",
+            "Check its list of nodes, and the network between it and the nodes.";
         gateways_withholding: Counted<1> =
             Counted { one: t("L’historique de la passerelle {0} est inaccessible."), many: t("L’historique des passerelles {0} est inaccessible.") },
             Counted { one: t("The record of gateway {0} cannot be loaded."), many: t("The records of gateways {0} cannot be loaded.") };

@@ -39,7 +39,7 @@ texts! {
         coming_back = "en reprise", "coming back";
         being_checked = "contrôle en cours", "checking";
         /// A healthy node without enough others to take bookings.
-        alone = "sain, isolé", "healthy, alone";
+        alone = "sain, sans majorité", "healthy, no majority";
         unreachable = "aucune connexion", "no connection";
 
         healthy = "sain", "healthy";

@@ -54,7 +54,7 @@ pub(crate) struct GatewayTrouble {
 
 impl GatewayTrouble {
     /// Returns whether a gateway may be serving travellers, and this browser cannot ask it which nodes they need. One that nobody
-    /// here reaches looks the same whether it is dead or beyond a partition. One with another list does not say what that lacks.
+    /// here reaches looks the same whether it is dead or beyond a partition. One with another list may have no way to the next leader.
     pub fn hides_needs(&self) -> bool {
         [&self.unread, &self.lost, &self.blocked, &self.with_other_nodes].iter().any(|origins| !origins.is_empty())
     }

@@ -189,6 +189,9 @@ impl Status {
         Some(match (problem.key, problem.fault) {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
+            (_, Fault::FailingBookings { at: FailsAt::Booking, .. }) if self.lacks_way_to_unlisted_leader() => {
+                Remedy::CorrectList
+            }
             (_, Fault::FailingBookings { at: FailsAt::Read(_), .. }) if majority.is_failing_node_named => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,

@@ -377,9 +377,12 @@ impl Monitor {
         let is_trouble =
             |(key, track): (Key, &Track)| track.is_recent() && !matches!(key, Key::Misconfigured(_) | Key::Offline);
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
+        // A list may lack members for good, and travellers then always depend on those that it has.
+        let are_travellers_confined =
+            !self.tracks.experience.needs.groups.is_empty() && self.status.unlisted_in_doubt() == 0;
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
-            || !self.tracks.experience.needs.groups.is_empty()
+            || are_travellers_confined
             || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;
@@ -433,6 +436,9 @@ impl Monitor {
             || has_yet_to_catch_up
             || tracks.lagging.is_recent()
             || evidence.fails_calls().is_none();
+        // A page needs some seconds to find these itself.
+        let is_behind_on_record =
+            [Key::Lagging(node), Key::CutOff(node)].into_iter().any(|key| self.tracks.is_recorded(key));
         let mut undecided = undecided(tracks.keyed(node));
         if self.tracks.experience.once_blamed.contains(&node) {
             undecided.extend([Key::FailingCalls(node), Key::Unstable(node)]);
@@ -466,6 +472,7 @@ impl Monitor {
             is_dependable: diagnosis.is_member(node)
                 && is_sound
                 && !tracks.cut_off.is_found()
+                && !is_behind_on_record
                 && !diagnosis.seems_frozen(node)
                 && !may_fail_calls
                 && !has_yet_to_catch_up

@@ -18,10 +18,13 @@ impl GatewayTrouble {
         let say = |words: Counted<1>, origins: &[String]| Some(words.of(origins.len()).fill([&hosts(origins)?]));
         // That a gateway reaches no node says as much.
         let stopped = hosts(self.stopped.as_slice()).filter(|_| self.without_nodes != self.stopped.as_slice());
+        // Another list explains that a gateway has few nodes.
+        let mut with_few_nodes = self.with_few_nodes.clone();
+        with_few_nodes.retain(|origin| !self.with_other_nodes.contains(origin));
         let sentences = [
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
-            say(text.gateways_with_few_nodes, &self.with_few_nodes).filter(|_| !status.bottleneck().is_empty()),
+            say(text.gateways_with_few_nodes, &with_few_nodes).filter(|_| !status.bottleneck().is_empty()),
             say(text.gateways_full, &self.full),
             say(text.gateways_refusing, &self.refusing),
             stopped.map(|host| record().stopped_at_gateway.fill([&host])),
@@ -41,9 +44,15 @@ impl GatewayTrouble {
         Some(maintenance().troubled_elsewhere.of(self.troubled_elsewhere.len()).fill([&names]))
     }
 
-    /// Returns what casts doubt on all that is said about the nodes.
-    pub fn caveat(&self) -> Option<&'static str> {
-        (!self.with_other_nodes.is_empty()).then(|| maintenance().may_confuse_nodes)
+    /// Returns what casts doubt on all that is said about the nodes. Lists that differ may be the cause of any other trouble, so
+    /// their remedy is given beside that.
+    pub fn caveats(&self, status: &Status) -> Vec<&'static str> {
+        let needs_remedy = !self.with_other_nodes.is_empty() && !self.is_the_only_trouble(status);
+        let caveats = [
+            (!self.dissenting.is_empty()).then(|| maintenance().may_confuse_nodes),
+            (needs_remedy && Severity::of(status) != Severity::Offline).then(|| maintenance().same_nodes_advice),
+        ];
+        caveats.into_iter().flatten().collect()
     }
 
     /// Returns what to do about them.
@@ -124,6 +133,17 @@ mod tests {
             english(|| trouble.sentence(&status).unwrap_or_default())
         });
         assert_eq!(sentences, ["Gateway b has trouble with some nodes: read its log.", ""]);
+    }
+
+    #[test]
+    fn a_shorter_list_confuses_no_nodes_and_has_its_remedy_beside_other_trouble() {
+        let shorter = GatewayTrouble { with_other_nodes: vec!["https://b".into()], ..GatewayTrouble::default() };
+        let swapped = GatewayTrouble { dissenting: vec!["https://b".into()], ..shorter.clone() };
+        let cases = [(&shorter, well(3)), (&shorter, failing_bookings()), (&swapped, well(3))];
+        assert_eq!(
+            cases.map(|(trouble, status)| english(|| trouble.caveats(&status).concat())),
+            ["", "Give all gateways the same nodes, in the same order.", "This page may take one node for another."]
+        );
     }
 
     /// Regression test: the page said that everything was working, while bookings failed at that gateway.

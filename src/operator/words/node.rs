@@ -130,7 +130,7 @@ mod tests {
 
         let mut alone = node(Contact::Steady, &[]);
         alone.lacks_majority = true;
-        assert_eq!((&*words(&alone), appearance(&alone)), ("healthy, alone", NodeState::Suspect));
+        assert_eq!((&*words(&alone), appearance(&alone)), ("healthy, no majority", NodeState::Suspect));
     }
 
     #[test]

@@ -167,19 +167,18 @@ impl Choice {
             status.usability(*node) == Usability::Fit || status.nodes[*node].contact == Contact::Unchecked
         };
         let is_within_reach = |node: &usize| status.usability(*node) >= Usability::WithinReach;
-        // A page sees by itself that the list lacks a member, which may stay so for good.
-        let is_news = |ways: &&BTreeSet<usize>| ways.len() < majority(status.size) && status.unlisted_in_doubt() == 0;
+        // The members that the list lacks are of no use here, although a page may count on them.
+        let are_few = |nodes: &BTreeSet<usize>| nodes.len() < majority(status.size);
 
         let fit: BTreeSet<usize> = in_service.iter().copied().filter(is_fit).collect();
-        let are_few = status.total > 1 && fit.len() < majority(status.size).min(status.total);
         Self {
             is_known: status.is_complete,
-            is_narrow: are_few && !(status.is_stopped() && status.reports_quorum),
+            is_narrow: status.size > 1 && are_few(&fit) && !(status.is_stopped() && status.reports_quorum),
             fit,
             in_reserve: out_of_service.iter().copied().filter(|node| status.nodes[*node].answers()).collect(),
             out_of_service,
             within_reach: in_service.into_iter().filter(is_within_reach).collect(),
-            ways_to_leader: status.ways_to_leader.iter().filter(is_news).cloned().collect(),
+            ways_to_leader: status.ways_to_leader.iter().filter(|ways| are_few(ways)).cloned().collect(),
         }
     }
 

@@ -188,6 +188,26 @@ fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_mis
     }
 }
 
+/// Regression test: the advice was to read the logs of the nodes, which were all sound.
+#[test]
+fn the_list_is_to_be_corrected_if_bookings_fail_while_no_listed_node_forwards_them_to_the_leader() {
+    let body = json!({ "leaderId": 7, "quorum": true, "peers": [{ "nodeId": 7, "state": "correct" }] });
+    let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
+
+    for (forwards, remedy) in [(false, Remedy::CorrectList), (true, Remedy::ReadLog)] {
+        let mut observer = Observer::start();
+        for node in &mut observer.nodes {
+            node.health.role = Some(Role::Follower);
+            node.reply = Reply::Report(PeerReport { size: 4, forwards_writes: Some(forwards), ..report.clone() });
+        }
+        observer.pass(10);
+        let failures = Failures { since: observer.now, attempts: 20, at: FailsAt::Booking };
+        let experience = Experience { failures: Some(failures), ..Experience::default() };
+        observer.monitor.handle([Observation::Bookings(experience)], observer.now);
+        assert_eq!(observer.remedies(), [(remedy, vec![])]);
+    }
+}
+
 /// Regression test: "One may fail" counted a member whose link to a follower was cut, and the next failure stopped bookings.
 #[test]
 fn a_member_that_cannot_be_asked_about_its_links_is_no_spare() {

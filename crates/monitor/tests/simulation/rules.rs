@@ -474,3 +474,19 @@ fn a_page_that_can_no_longer_load_the_records_judges_by_itself_which_node_is_slo
     page.pass(30);
     assert_eq!(problems(&page), [Key::Slow(1)]);
 }
+
+/// Regression test: after a reload, "One may fail" stood for 10 s above "Node 2 is lagging, ongoing".
+#[test]
+fn a_page_that_opens_does_not_count_on_a_node_that_the_gateways_find_lagging() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.cluster.defects.push((2, Stuck));
+    page.pass(40);
+
+    page.reload();
+    page.read_records();
+    for second in 0..30 {
+        page.pass(1);
+        assert_ne!(page.status().may_fail(), Some(1), "at {second} s");
+    }
+}

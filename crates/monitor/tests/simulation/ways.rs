@@ -165,6 +165,29 @@ fn a_list_that_lacks_a_member_makes_the_leader_no_spare_and_leaves_the_page_calm
     assert_eq!((page.status().not_spare(), page.status().pace), (vec![0], Pace::Calm));
 }
 
+/// Regression test: a page with the whole list took the leader out of service, and the member that this gateway lacked was elected.
+#[test]
+fn a_gateway_tells_what_its_travellers_need_because_its_list_lacks_members() {
+    let cases: [(_, &[usize], &[&[usize]]); 3] = [(1, &[], &[&[0]]), (1, &[1], &[]), (3, &[1], &[&[0, 1]])];
+    for (unlisted, forwarders, needed) in cases {
+        let mut cluster = Cluster::new(2);
+        cluster.forwarders = forwarders.to_vec();
+        cluster.unlisted = (0..unlisted).map(|id| Member { id: format!("n{id}"), is_up: Some(true) }).collect();
+        let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
+        page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+        page.pass(100);
+
+        let groups = &page.gateways[0].status().needs.groups;
+        let groups: Vec<Vec<usize>> = groups.iter().map(|group| group.iter().copied().collect()).collect();
+        assert_eq!(groups, needed, "{unlisted} unlisted, forwarders {forwarders:?}");
+        assert_eq!(
+            (page.status().bottleneck(), page.status().pace),
+            (vec![], Pace::Calm),
+            "the page has the same list"
+        );
+    }
+}
+
 /// Regression test: "Start node 3" came first, and changed nothing.
 #[test]
 fn the_way_to_the_leader_comes_before_a_dead_follower_if_bookings_have_stopped_for_lack_of_it() {
