@@ -95,6 +95,9 @@ texts! {
 
         all_answer = "Tous les nœuds répondent", "All nodes answer";
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
+        unlisted_leader =
+            "Le leader n’est pas dans la liste, et aucun nœud ne lui transmet les réservations.",
+            "The leader is not in the list, and no node forwards bookings to it.";
         unserved = "Aucun nœud n’a servi les derniers voyageurs.", "No node has served the last travellers.";
         unserved_advice =
             "Reconnectez-vous et réservez une place pour voir l’erreur.",

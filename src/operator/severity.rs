@@ -52,6 +52,7 @@ impl Severity {
         problems
             .chain(nodes)
             .chain(fragile)
+            .chain(status.is_leader_out_of_reach.then_some(Self::Misconfigured))
             .chain(is_in_doubt.then_some(Self::Checking))
             .min()
             .unwrap_or(Self::Checking)

@@ -46,11 +46,13 @@ pub struct Advice {
     pub remedy: Remedy,
     /// Where to do it; none if it concerns the cluster as a whole.
     pub nodes: Vec<usize>,
-    /// What it is for, all of one kind; none for nodes in maintenance, between two stops of bookings, and while no node answers.
+    /// What it is for, all of one kind; none for nodes in maintenance or outside the list, between two stops of bookings, and while no
+    /// node answers.
     pub problems: Vec<Problem>,
 }
 
 const FIND_CAUSE: Advice = Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() };
+const LIST_LEADER: Advice = Advice { remedy: Remedy::CorrectList, nodes: Vec::new(), problems: Vec::new() };
 /// The nodes work, as another gateway shows.
 const REPAIR_GATEWAY: Advice = Advice { remedy: Remedy::RepairLink, nodes: Vec::new(), problems: Vec::new() };
 
@@ -141,7 +143,7 @@ impl Status {
             }
         }
 
-        let mut all: Vec<Advice> = Vec::new();
+        let mut all = Vec::from_iter(self.is_leader_out_of_reach.then_some(LIST_LEADER));
         for ((_, remedy), problems) in by_remedy {
             all.extend(for_groups(remedy, &problems));
         }
@@ -189,9 +191,7 @@ impl Status {
         Some(match (problem.key, problem.fault) {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
-            (_, Fault::FailingBookings { at: FailsAt::Booking, .. }) if self.lacks_way_to_unlisted_leader() => {
-                Remedy::CorrectList
-            }
+            (_, Fault::FailingBookings { at: FailsAt::Booking, .. }) if self.is_leader_out_of_reach => return None,
             (_, Fault::FailingBookings { at: FailsAt::Read(_), .. }) if majority.is_failing_node_named => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,

@@ -172,6 +172,16 @@ impl<'a> Diagnosis<'a> {
         leader == Some(node) || !(refuses || is_cut)
     }
 
+    /// Returns whether a member that the list lacks leads, and none of the listed ones passes bookings on to it.
+    pub fn is_leader_out_of_reach(&self) -> bool {
+        let follows_unlisted =
+            |node: usize| self.peers.claims[node].leader.is_none() && self.is_in_quorum(node) == Some(true);
+        self.unlisted > 0
+            && self.size > self.nodes.len()
+            && self.witnesses().any(follows_unlisted)
+            && !self.witnesses().any(|node| self.may_pass_bookings_on(node))
+    }
+
     /// Returns whether a node that is lost goes on leading, while no booking can get to it. No maintenance plans that.
     pub fn keeps_bookings_out(&self, node: usize) -> bool {
         match self.absence(node) {

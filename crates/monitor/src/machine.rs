@@ -295,6 +295,7 @@ impl Monitor {
             is_outsider: diagnosis.is_outsider(),
             is_intercepted: diagnosis.is_intercepted,
             is_way_at_fault: stop.is_way_at_fault,
+            is_leader_out_of_reach: bookings != Bookings::Yes && diagnosis.is_leader_out_of_reach(),
             leader,
             two_leaders: self.reign.rival(diagnosis),
             network: Network::of(diagnosis),

@@ -197,6 +197,8 @@ pub struct Status {
     pub is_intercepted: bool,
     /// No node answers a page, and yet the gateways go on seeing bookings succeed.
     pub is_way_at_fault: bool,
+    /// A member that the list lacks leads, no listed node forwards bookings, and none is seen to succeed.
+    pub is_leader_out_of_reach: bool,
     pub leader: Option<Leader>,
     pub two_leaders: Option<TwoLeaders>,
     /// Who reaches whom. No hold time applies, so a cut is there before it is a problem.

@@ -46,12 +46,6 @@ impl Status {
         self.ways_to_leader.iter().filter(|group| group.len() == 1).flatten().copied().collect()
     }
 
-    /// Returns whether a member that the list lacks leads, and none of the listed ones passes bookings on to it.
-    pub(crate) fn lacks_way_to_unlisted_leader(&self) -> bool {
-        let may_forward = |node: &NodeStatus| node.answers() && node.forwards_writes != Some(false);
-        self.unlisted_in_doubt() > 0 && self.leading().is_none() && !self.nodes.iter().any(may_forward)
-    }
-
     /// Returns the peers to which the link of a node cannot be counted on.
     fn parted_from(&self, node: usize) -> impl Iterator<Item = usize> {
         let own = self.unsound_links().filter(move |(one, other)| [*one, *other].contains(&node));

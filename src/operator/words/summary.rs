@@ -162,6 +162,9 @@ fn statements(status: &Status) -> Vec<String> {
     ];
 
     let mut sentences = name_problems(&status.problems);
+    if status.is_leader_out_of_reach {
+        sentences.push(problems().unlisted_leader.to_owned());
+    }
     if status.stops_recur && status.bookings != Bookings::No {
         sentences.push(problems().stops_recur.to_owned());
     }

@@ -190,7 +190,7 @@ fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_mis
 
 /// Regression test: the advice was to read the logs of the nodes, which were all sound.
 #[test]
-fn the_list_is_to_be_corrected_if_bookings_fail_while_no_listed_node_forwards_them_to_the_leader() {
+fn the_list_is_to_be_corrected_if_it_lacks_the_leader_and_no_node_forwards_bookings() {
     let body = json!({ "leaderId": 7, "quorum": true, "peers": [{ "nodeId": 7, "state": "correct" }] });
     let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
 
@@ -201,6 +201,8 @@ fn the_list_is_to_be_corrected_if_bookings_fail_while_no_listed_node_forwards_th
             node.reply = Reply::Report(PeerReport { size: 4, forwards_writes: Some(forwards), ..report.clone() });
         }
         observer.pass(10);
+        assert_eq!(observer.status().is_leader_out_of_reach, !forwards, "before anybody has tried to book");
+
         let failures = Failures { since: observer.now, attempts: 20, at: FailsAt::Booking };
         let experience = Experience { failures: Some(failures), ..Experience::default() };
         observer.monitor.handle([Observation::Bookings(experience)], observer.now);
