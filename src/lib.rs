@@ -6,7 +6,7 @@
 //! | module | contents |
 //! |---|---|
 //! | [`time`] | moments, local times and days, and the time zone of the site |
-//! | `reactive` | small tools for signals and tasks: waking a task, ending a subscription |
+//! | `wake` | wakes a task that waits |
 //! | [`api_service`] | calls to the cluster: the client (`crates/failover-client`) and the typed HTTP contract |
 //! | [`config`] | loads `/config.json` (`crates/site-config` reads it), and holds the list of nodes: which machine is which, and where it is |
 //! | [`browser`] | storage, with the list of what is stored and whose it is; locks and messages between tabs; the first frame |
@@ -63,7 +63,6 @@ pub mod hooks;
 pub mod i18n;
 mod operator;
 pub mod pages;
-mod reactive;
 pub mod routes;
 pub mod session;
 pub mod shell;
@@ -72,6 +71,7 @@ pub mod store;
 #[cfg(feature = "test-hooks")]
 pub mod test_hooks;
 pub mod time;
+mod wake;
 pub mod words;
 
 #[doc(hidden)]

@@ -8,13 +8,11 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use leptos::reactive::graph::ToAnySource as _;
 use serde_json::Value;
 use site_config::Topology;
 
 use super::directory::Directory;
 use super::roster::Machine;
-use crate::reactive::unsubscribe_on_cleanup;
 
 thread_local! {
     static DIRECTORY: (RefCell<Directory>, ArcTrigger) = Default::default();
@@ -38,7 +36,6 @@ pub(crate) fn change<T>(change: impl FnOnce(&mut Directory) -> T) -> T {
 pub(crate) fn with<T>(read: impl FnOnce(&Directory) -> T) -> T {
     DIRECTORY.with(|(directory, changed)| {
         changed.track();
-        unsubscribe_on_cleanup(|| changed.to_any_source());
         read(&directory.borrow())
     })
 }

@@ -12,9 +12,9 @@ use crate::api_service::endpoints::listed::{Partial, Unreadable};
 use crate::api_service::lag::DisplayedIndex;
 use crate::api_service::{ApiError, ApiService, Call};
 use crate::hooks::{Polling, use_polling_paced};
-use crate::reactive::Notify;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
+use crate::wake::Notify;
 
 /// How fresh the data of a section is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

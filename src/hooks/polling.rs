@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local_scoped_with_cancellation;
 
 use super::{PageRefresh, use_visibility};
-use crate::reactive::Notify;
+use crate::wake::Notify;
 
 /// A handle to a repeated task. It is `Copy`.
 #[derive(Clone, Copy)]

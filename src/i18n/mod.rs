@@ -82,11 +82,9 @@ pub mod trips;
 use std::cell::Cell;
 
 use leptos::prelude::*;
-use leptos::reactive::computed::ArcMemo;
-use leptos::reactive::graph::{Observer, ToAnySource};
+use leptos::reactive::graph::Observer;
 
 use crate::browser::storage::keys;
-use crate::reactive::unsubscribe_on_cleanup;
 
 /// The storage key of the chosen language. The page's inline script reads it too.
 pub const STORAGE_KEY: &str = keys::LANGUAGE.name;
@@ -161,10 +159,7 @@ pub fn lang() -> Lang {
     if Observer::get().is_none() {
         return current.try_get_untracked().unwrap_or_default();
     }
-
-    let Some(lang) = current.try_get() else { return Lang::default() };
-    unsubscribe_on_cleanup(|| ArcMemo::from(current).to_any_source());
-    lang
+    current.try_get().unwrap_or_default()
 }
 
 /// Declares the texts of a domain: a struct with one field per text, and a function that returns the texts in the

@@ -7,6 +7,7 @@ mod address_table;
 mod addresses;
 mod determinism;
 mod fetch;
+mod memos;
 mod query;
 mod service;
 mod time;

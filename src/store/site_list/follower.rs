@@ -21,10 +21,10 @@ use crate::config::roster::Machine;
 use crate::config::{Config, topology};
 use crate::i18n::config::config_text;
 use crate::i18n::login::login;
-use crate::reactive::Notify;
 use crate::store::cluster::{ClusterStore, Overview};
 use crate::store::notice::NoticeStore;
 use crate::store::settings::SettingsStore;
+use crate::wake::Notify;
 
 /// The least time between two reads, however many reasons there are.
 const SHORTEST_PAUSE: Duration = Duration::from_secs(1);
