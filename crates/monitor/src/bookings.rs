@@ -112,6 +112,8 @@ pub struct Ledger {
     /// Some gateway does not hear another, so not every failed booking is compared with those that were served.
     are_gateways_parted: bool,
     doubt: Doubt,
+    /// The same during a stop, which may be this gateway's alone. It ends with that.
+    doubt_in_stop: Option<Doubt>,
     reads: FailedReads,
     shutout: Shutout,
     outage: Outage,
@@ -201,7 +203,9 @@ impl Ledger {
 
         if read.outcome.is_failure() {
             self.outcomes.note_failure(Errand::Before(read.kind), node, read.began);
-            if is_telling && !is_lost(node, status) {
+            if let Some(doubt) = &mut self.doubt_in_stop {
+                doubt.fail(read);
+            } else if is_telling && !is_lost(node, status) {
                 self.doubt.fail(read);
             }
         } else {
@@ -350,8 +354,7 @@ impl Ledger {
         let found = self.streak.failures(succeeded_at).or_else(|| self.shutout.failures(succeeded_at));
         let failing = self.shutout.failing().chain(self.streak.last().map(|at| (FailsAt::Booking, at)));
         let failures = self.outage.follow(found, failing, succeeded_at, now);
-        let is_in_doubt = self.doubt.review(&self.outcomes, succeeded_at, now)
-            || self.streak.leaves_doubt_with(self.failing_gateways);
+        let is_in_doubt = self.review_doubts(now);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
         Experience {
@@ -370,6 +373,15 @@ impl Ledger {
         }
     }
 
+    /// Those whom a stop turns away may be served at another gateway, so they count only while all are heard.
+    fn review_doubts(&mut self, now: Timestamp) -> bool {
+        let has_doubt = |doubt: &mut Doubt| doubt.review(&self.outcomes, self.succeeded_at, now);
+        let in_stop =
+            self.doubt_in_stop.as_mut().is_some_and(|doubt| has_doubt(doubt) || self.explained.leaves_doubt());
+        let otherwise = has_doubt(&mut self.doubt) || self.streak.leaves_doubt_with(self.failing_gateways);
+        otherwise || (in_stop && !self.misses_gateway)
+    }
+
     fn blamed(&self) -> impl Iterator<Item = usize> {
         self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()).map(|(node, _)| *node)
     }
@@ -380,6 +392,7 @@ impl Ledger {
             self.streak.excuse();
             self.doubt.excuse();
         }
+        self.doubt_in_stop = status.is_stopped().then(|| self.doubt_in_stop.take().unwrap_or_default());
         if status.leader != self.leader.0 {
             self.leader = (status.leader, now);
         }

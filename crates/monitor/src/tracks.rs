@@ -338,8 +338,8 @@ impl NodeTracks {
 
     /// Returns the relapses of the most frequent of its problems.
     pub fn relapses(&self) -> Relapses {
-        let Self { absent, cut_off, failing_calls, lagging, slow, unstable: _, misconfigured: _ } = self;
-        let all = [absent, cut_off, failing_calls, lagging, slow].map(|track| track.relapses);
+        let Self { absent, cut_off, failing_calls, lagging, slow, misconfigured, unstable: _ } = self;
+        let all = [absent, cut_off, failing_calls, lagging, slow, misconfigured].map(|track| track.relapses);
         all.into_iter().fold(Relapses::NONE, Relapses::or_more_frequent)
     }
 

@@ -171,6 +171,18 @@ fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it
     }
 }
 
+/// Regression test: a name had a stale record beside the right one, and the page said that it was resolved.
+#[test]
+fn a_node_is_unstable_if_another_cluster_keeps_answering_at_its_address() {
+    let mut observer = Observer::settled();
+    for is_foreign in [true, false].repeat(3) {
+        observer.nodes[2].is_foreign = is_foreign;
+        observer.pass(3);
+    }
+    assert!(observer.status().problem(Key::Unstable(2)).is_some());
+    assert_eq!(observer.status().may_fail(), Some(0));
+}
+
 /// Regression test: "Bookings continue" stood while nobody could connect to the leader.
 #[test]
 fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_miss() {

@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Member, Observation, Pace, Remedy};
+use monitor::{Bookings, Member, Observation, Pace, ReadOutcome, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -146,6 +146,30 @@ fn bookings_stop_at_a_gateway_that_misses_the_leader_if_no_follower_forwards_the
         let page = with_two_gateways(&[(0, HiddenFrom(1))], &[], is_idle);
         assert_eq!([0, 1].map(|gateway| page.gateways[gateway].status().can_serve), [true, false]);
         assert_eq!(is_advised(&page, Remedy::RepairLink, &[]), !is_idle);
+    }
+}
+
+/// Regression test: "Bookings continue" for 55 s, in which nobody could sign in at the gateway that travellers used.
+#[test]
+fn travellers_whom_a_stop_at_one_gateway_turns_away_leave_a_doubt_unless_another_may_serve_them() {
+    for (is_deaf, is_served_elsewhere, bookings) in
+        [(false, false, Bookings::Unknown), (false, true, Bookings::Yes), (true, false, Bookings::Yes)]
+    {
+        let mut page = with_two_gateways(&[], &[1], false);
+        page.gateways[1].is_deaf = is_deaf;
+        page.cluster.defects.extend(page.cluster.nodes().map(|node| (node, HiddenFrom(1))));
+        for _ in 0..25 {
+            page.gateways[1].sign_in(0, ReadOutcome::Failed, page.now);
+            if is_served_elsewhere {
+                page.gateways[0].sign_in(0, ReadOutcome::Served, page.now);
+            }
+            page.pass(1);
+        }
+        assert_eq!(page.status().bookings, bookings, "deaf {is_deaf}, served {is_served_elsewhere}");
+
+        page.cluster.defects.clear();
+        page.pass(15);
+        assert_eq!(page.status().bookings, Bookings::Yes, "the doubt ends with the stop");
     }
 }
 
