@@ -370,7 +370,7 @@ impl Driver {
             with_few_nodes: shared.gateways_with_few_nodes(browser_ms(api)),
             troubled_elsewhere: shared.troubled_beside(&self.operator.status(), &ids, &site, browser_ms(api)),
             stopped: shared.stop_at_one_gateway().and_then(|stop| stop.gateway.clone()),
-            ..self.operator.gateways.get()
+            ..self.operator.gateways.get().with_reach(&records.reach())
         };
         publish(self.operator.gateways, trouble);
         publish(self.operator.sources, sources);

@@ -28,6 +28,8 @@ pub(crate) struct GatewayTrouble {
     /// This browser cannot reach them.
     pub lost: Vec<String>,
     pub without_nodes: Vec<String>,
+    /// Those that reach no node by the last report, which a cache may have kept.
+    pub reported_without_nodes: Vec<String>,
     /// Their travellers depend on a few nodes. That is news only if the nodes themselves leave more of a margin.
     pub with_few_nodes: Vec<String>,
     /// They have no connection left for some visitors.
@@ -57,6 +59,13 @@ impl GatewayTrouble {
     /// here reaches looks the same whether it is dead or beyond a partition. One with another list may have no way to the next leader.
     pub fn hides_needs(&self) -> bool {
         [&self.unread, &self.lost, &self.blocked, &self.with_other_nodes].iter().any(|origins| !origins.is_empty())
+    }
+
+    /// Returns it without the gateways that `reach` a node by their own records.
+    pub fn with_reach(self, reach: &BTreeMap<String, bool>) -> Self {
+        let mut without_nodes = self.reported_without_nodes.clone();
+        without_nodes.retain(|origin| reach.get(origin) != Some(&true));
+        Self { without_nodes, ..self }
     }
 
     /// Returns those whose records do not load, although this browser reaches them.
@@ -99,13 +108,13 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
     let Some(gateways) = answer["gateways"].as_array() else {
         let unknown = known.without_nodes.iter().filter(|origin| !reach.contains_key(*origin));
         let blind = reach.iter().filter(|(_, reaches_node)| !**reaches_node).map(|(origin, _)| origin);
-        let without_nodes = unknown.chain(blind).cloned().collect();
-        return GatewayTrouble { is_asked: true, without_nodes, ..known };
+        let reported_without_nodes = unknown.chain(blind).cloned().collect();
+        return GatewayTrouble { is_asked: true, reported_without_nodes, ..known }.with_reach(reach);
     };
 
     let mut trouble = GatewayTrouble {
         is_asked: true,
-        without_nodes: Vec::new(),
+        reported_without_nodes: Vec::new(),
         with_other_nodes: Vec::new(),
         dissenting: Vec::new(),
         ..known
@@ -113,7 +122,7 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
         if gateway["state"] == "no_node" || (gateway["state"] == "lost" && reach.get(origin) == Some(&false)) {
-            trouble.without_nodes.push(origin.to_owned());
+            trouble.reported_without_nodes.push(origin.to_owned());
         }
 
         // Gateways of earlier versions compare only positions.
@@ -125,7 +134,7 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTree
             }
         }
     }
-    trouble
+    trouble.with_reach(reach)
 }
 
 /// Keeps requests from the `dissenting` gateways. Other nodes may answer from now on, whose ids have to be known before one fails.
@@ -229,6 +238,19 @@ mod tests {
         let known = GatewayTrouble { without_nodes: vec!["a".into(), "b".into()], ..GatewayTrouble::default() };
         let reach = [("b".into(), true), ("c".into(), false)].into();
         assert_eq!(trouble_after(known, &Value::Null, &reach).without_nodes, ["a", "c"]);
+    }
+
+    /// Regression test: a cache kept the report, and a gateway that took bookings again "reached no node".
+    #[test]
+    fn the_record_of_a_gateway_outranks_a_report_that_it_reaches_no_node() {
+        let answer = json!({ "gateways": [{ "origin": "b", "state": "no_node" }] });
+        let trouble = trouble_after(GatewayTrouble::default(), &answer, &[("b".into(), true)].into());
+        assert_eq!(trouble.without_nodes, [""; 0]);
+        assert_eq!(
+            trouble.with_reach(&[("b".into(), false)].into()).without_nodes,
+            ["b"],
+            "the record was the older one"
+        );
     }
 
     /// Returns whom a page at `own` asks on a site with the gateways `a` to `c`, of which `b` has listed other nodes.

@@ -9,6 +9,9 @@ use crate::operator::words::node::gone_for_maintenance;
 /// As in the sample rules for Prometheus.
 pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_secs(4 * 3_600);
 
+/// On a busy site, the record shows within this time whether the other nodes fail the travellers that they have taken over.
+pub(super) const TAKEOVER_SHOWS_WITHIN: Duration = Duration::from_secs(5);
+
 /// What is known about a node that may be in maintenance.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Evidence {
@@ -22,6 +25,8 @@ pub(super) struct Evidence {
     pub is_known_to_all: bool,
     /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
     pub may_be_forgotten: bool,
+    /// People are booking, and it has not lasted for [`TAKEOVER_SHOWS_WITHIN`].
+    pub awaits_takeover: bool,
     pub can_be_spared: bool,
     /// It still serves travellers whom no other node does.
     pub is_last_resort: bool,
@@ -82,6 +87,9 @@ impl Evidence {
             (true, true, true) if self.are_bookings_in_doubt => {
                 status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
             }
+            (true, true, true) if self.awaits_takeover => {
+                status(Progress::Leaving, text.leaving, problems().why_leaving)
+            }
             (true, true, true) if self.are_needs_hidden => status(Progress::Leaving, text.leaving, text.why_hidden),
             (true, true, true) if self.is_majority_untold || self.are_needs_unrecorded => {
                 let why = if self.is_majority_untold { text.why_untold } else { text.why_hidden };
@@ -118,10 +126,11 @@ mod tests {
         let doubts = [
             Evidence { can_be_spared: false, ..ready },
             Evidence { are_bookings_in_doubt: true, ..ready },
+            Evidence { awaits_takeover: true, ..ready },
             Evidence { said: None, ..ready },
             by_file,
         ];
-        assert_eq!(doubts.map(progress), [Some(Progress::Leaving); 4]);
+        assert_eq!(doubts.map(progress), [Some(Progress::Leaving); 5]);
         let why = |evidence: Evidence| evidence.status().map(|status| status.why.is_empty());
         assert_eq!([ready, Evidence { may_be_forgotten: true, ..ready }].map(why), [Some(true), Some(false)]);
         let dead = Evidence { own: None, said: Some(Progress::Returning), answers: false, ..ready };

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use monitor::{Contact, NodeStatus, Remainder};
 
-use super::service::{Evidence, FORGOTTEN_AFTER, Status};
+use super::service::{Evidence, FORGOTTEN_AFTER, Status, TAKEOVER_SHOWS_WITHIN};
 use crate::api_service::endpoints::maintenance::MAX_REASON_CHARS;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService, needs_upgrade};
@@ -30,6 +30,9 @@ use crate::words::node_name;
 
 /// How often the file is read while its line is displayed.
 const READ_WHILE_WAITING_MS: u32 = 2_000;
+
+/// For this time after a booking, further ones are expected.
+const BUSY_FOR_MS: u64 = 30_000;
 
 /// What the operator has asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,12 +84,16 @@ impl ServiceControls {
         let url = self.cluster.node(index)?.url;
         let began_ms = self.operator.maintenance_of(index).map(|maintenance| maintenance.began);
         let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
+        let is_busy = self.operator.sources().last_booking_ms.is_some_and(|at| now_ms.abs_diff(at) < BUSY_FOR_MS);
+        // A cluster whose clock is ahead dates it in the future.
+        let is_new = now_ms.abs_diff(began_ms.unwrap_or(now_ms)) < TAKEOVER_SHOWS_WITHIN.as_millis() as u64;
         let evidence = Evidence {
             own,
             said,
             is_by_file: said.is_none() && self.is_by_file(&url),
             is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
+            awaits_takeover: is_busy && is_new,
             can_be_spared: self.spare_without(index).is_some(),
             is_last_resort: self.operator.status().is_last_resort(index),
             is_last_way_to_leader: self.operator.status().last_ways_to_leader().contains(&index),
