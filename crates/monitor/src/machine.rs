@@ -1,6 +1,8 @@
 //! The state machine: it collects the evidence, follows every possible problem, and writes the status.
 
-use failover::{Maintenance, Timestamp, sort};
+mod node;
+
+use failover::{Timestamp, sort};
 
 use crate::bookings::has_other_problem;
 use crate::confirmation::Confirmation;
@@ -384,6 +386,7 @@ impl Monitor {
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
             || are_travellers_confined
+            || self.tracks.is_behind_record()
             || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;
@@ -406,80 +409,6 @@ impl Monitor {
         }
 
         Pace::Calm
-    }
-
-    fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace) -> NodeStatus {
-        let evidence = &self.evidence[node];
-        let tracks = &self.tracks.nodes[node];
-        let contact = evidence.contact();
-        let maintenance = evidence.maintenance();
-        let is_learner = evidence.facts().is_some_and(|facts| facts.is_learner);
-        let is_out = maintenance == Some(Maintenance::OutOfService);
-        let runs = diagnosis.is_running(node) || tracks.is_unreachable();
-
-        let found = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem());
-        let (problems, excused): (Vec<_>, Vec<_>) =
-            found.partition(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_) | Key::Absent(_)));
-
-        // A node that cannot be asked may still vote, but nobody sees its log or its links.
-        let is_sound =
-            contact.answers_well() && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
-        let has_had_problem = tracks.relapses().occurrences() > 0;
-        let has_yet_to_serve = has_had_problem && evidence.has_ceased_to_serve();
-        // Older backends may answer the unknown request for a report with an error.
-        let may_fail_calls = (evidence.has_erred() || has_yet_to_serve) && evidence.claim(node).quorum.is_some();
-        let speaks_by_checks =
-            pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
-        let has_yet_to_catch_up =
-            has_had_problem && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
-        let has_open_question = speaks_by_checks
-            || evidence.has_failed_check_alone()
-            || has_yet_to_catch_up
-            || tracks.lagging.is_recent()
-            || evidence.fails_calls().is_none();
-        // A page needs some seconds to find these itself.
-        let is_behind_on_record =
-            [Key::Lagging(node), Key::CutOff(node)].into_iter().any(|key| self.tracks.is_recorded(key));
-        let mut undecided = undecided(tracks.keyed(node));
-        if self.tracks.experience.once_blamed.contains(&node) {
-            undecided.extend([Key::FailingCalls(node), Key::Unstable(node)]);
-        }
-
-        NodeStatus {
-            contact,
-            problems,
-            excused,
-            maintenance,
-            is_learner,
-            lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
-            lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),
-            is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
-            unreported_since: evidence.unreported_since(self.lookout.now),
-            elsewhere: evidence.dispute().verdict,
-            is_blamed_here: self.tracks.experience.blamed_here.contains(&node),
-            needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
-            sole_tester: diagnosis.peers.sole_tester(node),
-            failure: evidence.failure(),
-            is_named_by_peers: diagnosis.peers.reached[node].is_some(),
-            is_surely_missed: diagnosis.peers.is_surely_missed(node),
-            is_followed: diagnosis.peers.is_followed(node),
-            is_parted: self.tracks.is_parted(node, diagnosis),
-            reports_quorum: evidence.claim(node).quorum.is_some(),
-            forwards_writes: evidence.forwards_writes,
-            is_member: diagnosis.is_member(node),
-            runs,
-            votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
-            undecided,
-            is_dependable: diagnosis.is_member(node)
-                && is_sound
-                && !tracks.cut_off.is_found()
-                && !is_behind_on_record
-                && !diagnosis.seems_frozen(node)
-                && !may_fail_calls
-                && !has_yet_to_catch_up
-                && !is_learner
-                && !is_out,
-        }
     }
 }
 

@@ -9,7 +9,7 @@ use crate::observation::OnRecord;
 use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
-use crate::{Experience, Failing, Failures, Fault, Key, Recorded};
+use crate::{Experience, Failing, Failures, Fault, Key, Recorded, Subject};
 
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -192,6 +192,15 @@ impl Tracks {
         self.recorded_since(key).is_some()
     }
 
+    /// Returns whether the gateways have a problem that this page has yet to find. It may be asking the nodes only rarely.
+    pub fn is_behind_record(&self) -> bool {
+        let is_found = |key: Key| match key.subject() {
+            Subject::Node(node) => self.nodes.get(node).is_some_and(|tracks| is_among(key, tracks.keyed(node))),
+            Subject::Cluster | Subject::Link(..) => is_among(key, self.between_nodes()),
+        };
+        self.by_gateways.as_ref().is_some_and(|recorded| !recorded.problems.keys().copied().all(is_found))
+    }
+
     fn recorded_since(&self, key: Key) -> Option<Timestamp> {
         self.by_gateways.as_ref()?.problems.get(&key).copied()
     }
@@ -318,6 +327,10 @@ impl Tracks {
         }
         self.links.retain(|_, track| track.is_recent());
     }
+}
+
+fn is_among<'a>(key: Key, tracks: impl IntoIterator<Item = (Key, &'a Track)>) -> bool {
+    tracks.into_iter().any(|(known, track)| known == key && track.is_found())
 }
 
 #[derive(Clone, Debug, Default)]

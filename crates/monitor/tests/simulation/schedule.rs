@@ -4,7 +4,8 @@ use failover::{FailureReason, Timestamp};
 use monitor::{Attention, Demand, Focus, Key, Member, Pace, Schedule, Sight, Task};
 
 use crate::cluster::Cluster;
-use crate::cluster::Defect::{Frozen, Killed};
+use crate::cluster::Defect::{CutFrom, Frozen, Killed, Late, Stuck};
+use crate::gateway::Gateway;
 use crate::observer::Observer;
 use crate::page::{Page, SECOND};
 
@@ -37,6 +38,23 @@ fn a_calm_page_asks_for_everything_once_an_interval() {
 fn a_longer_interval_spares_the_nodes_and_does_not_apply_to_the_records() {
     let mut page = settled(3, |demand| demand.every = Some(60 * SECOND));
     assert_eq!(counts(&mut page, 120, ALL), [2, 2, 12, 2]);
+}
+
+/// Regression test: with a refresh of 5 min, "One may fail" stood above "The link between nodes 1 and 2 is cut, ongoing".
+#[test]
+fn a_page_with_a_long_interval_looks_for_what_the_gateways_have_found_and_then_calms_down() {
+    for (defect, key) in [(CutFrom(1), Key::Link(1, 2)), (Stuck, Key::Lagging(2)), (Late, Key::Slow(2))] {
+        let mut page = settled(3, |demand| demand.every = Some(600 * SECOND));
+        page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+        page.pass(30);
+        page.cluster.defects.push((2, defect));
+        page.pass(35);
+        assert!(page.status().problem(key).is_some(), "{key:?}");
+
+        page.cluster.defects.clear();
+        page.pass(100);
+        assert_eq!(page.status().pace, Pace::Calm, "{key:?}");
+    }
 }
 
 /// Regression test: `/cluster` went on checking the nodes.
