@@ -161,8 +161,8 @@ texts! {
             "Donnez les mêmes nœuds, dans le même ordre, à toutes les passerelles.",
             "Give all gateways the same nodes, in the same order.";
         no_node_advice =
-            "Vérifiez sa liste de nœuds, et le réseau entre elle et les nœuds.",
-            "Check its list of nodes, and the network between it and the nodes.";
+            "Vérifiez-y la liste des nœuds, et le réseau qui mène à eux.",
+            "Check the list of nodes there, and the network to them.";
         gateways_withholding: Counted<1> =
             Counted { one: t("L’historique de la passerelle {0} est inaccessible."), many: t("L’historique des passerelles {0} est inaccessible.") },
             Counted { one: t("The record of gateway {0} cannot be loaded."), many: t("The records of gateways {0} cannot be loaded.") };

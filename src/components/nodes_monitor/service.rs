@@ -36,7 +36,7 @@ pub(super) struct Evidence {
     pub are_bookings_in_doubt: bool,
     /// Not all others report their majority and their links.
     pub is_majority_untold: bool,
-    /// This browser cannot load the record of a gateway, or that lists the nodes differently.
+    /// This browser lacks the record of a gateway, or that lists the nodes differently.
     pub are_needs_hidden: bool,
     /// One of several gateways keeps no record, so waiting would not tell more.
     pub are_needs_unrecorded: bool,

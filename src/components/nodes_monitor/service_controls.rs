@@ -99,7 +99,7 @@ impl ServiceControls {
             is_last_way_to_leader: self.operator.status().last_ways_to_leader().contains(&index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             is_majority_untold: self.operator.status().is_majority_untold(Some(index)),
-            are_needs_hidden: self.operator.gateways().hides_needs(),
+            are_needs_hidden: self.operator.gateways().hides_needs() || !self.operator.sources().are_asked,
             are_needs_unrecorded: self.operator.gateways().has_unrecorded,
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),
@@ -155,6 +155,11 @@ impl ServiceControls {
         // The row may show a change before its answer has come. A repetition of it could overtake the next one.
         if untrack(|| self.is_pending(index)) {
             return self.notices.info(maintenance().still_pending.fill([&node_name(index)]));
+        }
+
+        // With a long interval, or the refresh off, the margin may be minutes old. The dialog follows the answers.
+        if takes_out {
+            self.operator.refresh();
         }
 
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
