@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use crate::support::{cluster, cluster_with, follower, login};
+use crate::support::{cluster, cluster_with, follower, login, until};
 use axum::Router;
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
@@ -151,12 +151,10 @@ async fn a_program_on_the_port_of_a_dead_node_is_told_nothing_and_believed_nothi
     });
     let impostor = tokio::spawn(async move { axum::serve(listener, impostor).await });
     let user = login(&cluster, leader, "user").await;
-    let started = std::time::Instant::now();
     user.book_any("v-mtl-qc").await.unwrap();
-    while asked.load(Ordering::Relaxed) < 5 {
-        user.book_any("v-mtl-qc").await.unwrap();
-        assert!(started.elapsed() < Duration::from_secs(30), "no request for the dead node arrives");
-    }
+    let before = asked.load(Ordering::Relaxed);
+    until("the others try to send the booking to the dead node", async || asked.load(Ordering::Relaxed) >= before + 5)
+        .await;
     assert_eq!(received.load(Ordering::Relaxed), 0, "no data of the cluster reached the impostor");
     impostor.abort();
     let _ = impostor.await;
