@@ -92,6 +92,12 @@ texts! {
         refused: Template<1> =
             t("Sans le {0}, les nœuds sains et en service ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
             t("Without {0}, the nodes that are healthy and in service are no majority. First repair the other nodes and their links, or return them to service.");
+        until_bookings_work =
+            "Tant que les réservations échouent ou s’interrompent sans cesse, cette page ne peut pas savoir de quels nœuds elles ont besoin.",
+            "While bookings fail or keep stopping, this page cannot tell which nodes they need.";
+        try_other_leader =
+            "Pour essayer un autre leader, choisissez «\u{a0}Remplacer le leader\u{a0}» sur la page Cluster.",
+            "To try another leader, select “Replace the leader” on the page Cluster.";
         relied_on =
             "Les voyageurs d’une passerelle n’ont peut-être aucun autre nœud.",
             "The travellers of a gateway may have no other node.";

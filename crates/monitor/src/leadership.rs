@@ -118,7 +118,8 @@ impl Status {
         if has_lasting_cut || self.network.cuts.iter().any(|cut| cut.from == node || cut.to == node) {
             return Err(Obstacle::Cut);
         }
-        if self.tolerance(&[]).unwrap_or(0) == 0 {
+        // Another leader may be the cure for bookings that fail.
+        if self.is_stopped() || self.tolerance_of_majority(&[]).unwrap_or(0) == 0 {
             return Err(Obstacle::AtRisk);
         }
 

@@ -133,13 +133,23 @@ impl Status {
         Some(spares)
     }
 
-    /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
-    /// log, and then votes for no other.
+    /// Returns whether the majority could spare a node, and it is needed only because bookings fail or keep stopping.
+    pub fn is_needed_until_bookings_work(&self, node: usize) -> bool {
+        let stopped = self.addresses_of(node);
+        self.tolerance(&stopped).is_none() && self.tolerance_of_majority(&stopped).is_some()
+    }
+
+    /// Nothing can be spared while bookings fail or keep stopping, because it is not known what they need.
     pub(crate) fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
         if self.bookings == Bookings::No || self.stops_recur {
             return None;
         }
+        self.tolerance_of_majority(stopped)
+    }
 
+    /// Whatever fails, each dependable node that remains has to reach a majority of such nodes. Any of them may have the newest
+    /// log, and then votes for no other.
+    pub(crate) fn tolerance_of_majority(&self, stopped: &[usize]) -> Option<usize> {
         let remains = |node: usize| self.nodes[node].is_dependable && !stopped.contains(&node);
         let voters = (0..self.nodes.len()).filter(|node| remains(*node)).count();
         let most_cuts = self.cuts_among(remains).into_values().max().unwrap_or(0);
@@ -188,6 +198,18 @@ mod tests {
         let status =
             Status { nodes, problems: vec![again], size: 3, relied_on: [[2].into()].into(), ..Status::default() };
         assert_eq!(status.not_spare(), [2, 3]);
+    }
+
+    /// Regression test: the two healthy followers of a leader that failed all bookings were called "no majority".
+    #[test]
+    fn failing_bookings_are_the_reason_to_keep_a_node_only_if_the_majority_could_spare_it() {
+        let well = NodeStatus { is_member: true, is_dependable: true, ..NodeStatus::default() };
+        let mut status = Status { nodes: vec![well; 3], size: 3, ..Status::default() };
+        assert!(!status.is_needed_until_bookings_work(0));
+
+        status.bookings = Bookings::No;
+        status.nodes[2].is_dependable = false;
+        assert_eq!([0, 2].map(|node| status.is_needed_until_bookings_work(node)), [false, true]);
     }
 
     /// Regression test: the only upgraded node was "safe to stop", while the link between the others was cut.

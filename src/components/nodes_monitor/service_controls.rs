@@ -132,6 +132,10 @@ impl ServiceControls {
 
     /// Returns why the cluster needs the node at `index`, with the others that this browser knows to be missing.
     fn refusal(self, index: usize) -> String {
+        if self.operator.status().is_needed_until_bookings_work(index) {
+            return until_bookings_work(index, &self.operator.status());
+        }
+
         let (text, mut others) = (maintenance(), self.operator.status().missing());
         others.retain(|other| *other != index);
         let missing = (!others.is_empty()).then(|| text.missing.sentence([&with_article(&others)]));
@@ -335,4 +339,14 @@ impl ServiceControls {
             }
         });
     }
+}
+
+/// Returns why the node at `index` is kept while bookings fail, and what else can be tried.
+fn until_bookings_work(index: usize, status: &monitor::Status) -> String {
+    let text = maintenance();
+    let has_successor = (0..status.nodes.len()).any(|other| status.can_lead(other).is_ok());
+    if status.leading() == Some(index) && has_successor {
+        return format!("{} {}", text.until_bookings_work, text.try_other_leader);
+    }
+    text.until_bookings_work.to_owned()
 }

@@ -274,3 +274,10 @@ fn no_node_is_to_be_restarted_while_the_gateways_may_mean_different_machines_by_
     page.hear(vec![Observation::NamesDisputed(true)]);
     assert!(is_advised(&page, Remedy::Unknown, &[2]));
 }
+
+/// Regression test: the page refused that, because the cluster had "no spare node".
+#[test]
+fn a_leader_can_be_replaced_while_it_fails_all_bookings() {
+    let page = watching(&[(0, Requests(Class::Bookings, Effect::Fail, 100))], &[], true, false);
+    assert_eq!((page.status().bookings, page.status().successor(&[1])), (Bookings::No, Ok(1)));
+}
