@@ -247,6 +247,7 @@ impl Driver {
             focus: self.operator.focus.get(),
             has_records: !state.records.is_empty(),
             has_missing_records: state.records.is_any_missing(),
+            may_have_further_records: self.reads_records() && state.records.may_be_incomplete(),
             has_recorded_trouble: state.shared.open().any(is_trouble),
             has_gateways: self.reads_records() && !topology::gateways().is_empty(),
             has_lost_gateways: !self.operator.gateways.read_untracked().lost.is_empty(),
@@ -301,6 +302,12 @@ impl Driver {
             Task::MissingRecords => {
                 let missing = self.state.read_value().records.missing();
                 join_all(missing.into_iter().map(|record| self.load_records(record, list))).await;
+            }
+            Task::FurtherRecords => {
+                let further = self.state.read_value().records.further();
+                if !further.is_empty() {
+                    self.load_records(further, list).await;
+                }
             }
             Task::Gateways => {
                 let agreeing = self.state.read_value().records.listing(&topology::gateway_keys());
@@ -431,9 +438,6 @@ impl Driver {
     }
 
     pub fn refresh(self) {
-        if self.reads_records() {
-            untrack(|| self.state.write_value().records.ask_all_again());
-        }
         self.state.write_value().schedule.refresh();
         untrack(|| self.step(Vec::new()));
     }

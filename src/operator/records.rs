@@ -102,13 +102,16 @@ impl Records {
         self.0.iter().filter_map(|record| Some((&record.origin, record.current()?)))
     }
 
-    /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
-    pub fn ask_all_again(&mut self) {
-        for record in self.of_site().0 {
-            if self.0.iter().all(|known| known.origin != record.origin) {
-                self.0.push(record);
-            }
-        }
+    /// Returns whether a server may have been left out because it has said that it keeps no record.
+    pub fn may_be_incomplete(&self) -> bool {
+        self.0.len() < topology::gateways().len().max(1)
+    }
+
+    /// Returns those servers, to be loaded and then [taken](Self::take) back.
+    pub fn further(&self) -> Self {
+        let mut further = self.of_site();
+        further.0.retain(|record| self.0.iter().all(|known| known.origin != record.origin));
+        further
     }
 
     pub fn is_any_missing(&self) -> bool {
@@ -130,6 +133,8 @@ impl Records {
         for loaded in part.0 {
             if let Some(known) = self.0.iter_mut().find(|known| known.origin == loaded.origin) {
                 *known = loaded;
+            } else if loaded.replica.is_some() {
+                self.0.push(loaded);
             }
         }
         self.0.retain(|record| record.exists);
@@ -274,6 +279,14 @@ mod tests {
         records.take(Records(vec![record("b", false)]));
         records.take(others);
         assert_eq!(origins(records.prompt()), ["a", "b", "c"]);
+    }
+
+    #[test]
+    fn a_server_that_was_left_out_joins_only_with_a_record() {
+        let given = Record { replica: Some(Replica::default()), ..Record::at("a".into()) };
+        let mut records = Records::default();
+        records.take(Records(vec![given, Record::at("silent".into())]));
+        assert_eq!(Vec::from_iter(records.0.into_iter().map(|record| record.origin)), ["a"]);
     }
 
     /// Regression test: the record of the good gateway took 4 s, and that of an isolated spare was believed.

@@ -147,7 +147,7 @@ pub const MOST_ASKED: usize = 16;
 /// A request for a report is overdue after this time, and others are expected to be for so long after the last one that was.
 pub const OVERDUE_AFTER: Duration = secs(1);
 pub const OVERDUE_AGAIN_WITHIN: Duration = secs(3);
-/// How often a node that gives no report is asked for one while all is calm.
+/// How often a node that gives no report is asked for one while all is calm, and a server that keeps no record for that.
 pub const ASK_AGAIN_AFTER: Duration = secs(30);
 /// The least time between the health checks that the monitor itself needs of a node.
 pub const CHECK_AGAIN_AFTER: Duration = Duration::from_millis(1_500);

@@ -24,6 +24,8 @@ pub enum Task {
     Records,
     /// A request for the records of the other gateways, which may take until its timeout.
     MissingRecords,
+    /// A request to the servers that have said that they keep no record. That may have changed, or a proxy have answered for them.
+    FurtherRecords,
     /// A request for what the page's gateway knows about the others.
     Gateways,
     /// A probe of each gateway that the page cannot reach.
@@ -56,6 +58,7 @@ pub struct Demand {
     pub focus: Vec<Focus>,
     pub has_records: bool,
     pub has_missing_records: bool,
+    pub may_have_further_records: bool,
     /// The gateways have an open incident other than a maintenance that goes on.
     pub has_recorded_trouble: bool,
     pub has_gateways: bool,
@@ -104,7 +107,7 @@ impl Schedule {
     /// Has the nodes and the gateways asked at once, also while the automatic refresh is off.
     pub fn refresh(&mut self) {
         self.wants_round = true;
-        for task in [Task::CheckAll, Task::Records, Task::MissingRecords, Task::Gateways] {
+        for task in [Task::CheckAll, Task::Records, Task::MissingRecords, Task::FurtherRecords, Task::Gateways] {
             self.want(task);
         }
     }
@@ -305,6 +308,10 @@ impl Schedule {
         }
         if demand.has_missing_records && self.is_due(Task::MissingRecords, read_every, now) {
             tasks.push(Task::MissingRecords);
+        }
+        let ask_again_every = read_every.map(|interval| interval.max(ASK_AGAIN_AFTER));
+        if demand.may_have_further_records && self.is_due(Task::FurtherRecords, ask_again_every, now) {
+            tasks.push(Task::FurtherRecords);
         }
 
         // That a gateway reaches no node must not be said for long after the nodes have returned.

@@ -57,7 +57,9 @@ impl Monitor {
             unreported_since: evidence.unreported_since(self.lookout.now),
             elsewhere: evidence.dispute().verdict,
             is_blamed_here: self.tracks.experience.blamed_here.contains(&node),
-            needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
+            needs_check: contact == Contact::Unchecked
+                || (evidence.is_witness() && has_open_question)
+                || (tracks.misconfigured.is_found() && pace != Pace::Calm),
             sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),

@@ -233,7 +233,8 @@ impl Page {
                 Task::CheckAll => self.core.ask_for_round(self.now),
                 Task::Check(node) => self.probe(node),
                 Task::Records if !self.gateways.is_empty() => self.read_records(),
-                Task::Records | Task::MissingRecords | Task::Gateways | Task::LostGateways | Task::Absences => {}
+                Task::Records | Task::MissingRecords | Task::FurtherRecords => {}
+                Task::Gateways | Task::LostGateways | Task::Absences => {}
             }
             self.schedule.end(task, false, self.now);
         }

@@ -1,7 +1,7 @@
 //! What a page asks, and when.
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Attention, Demand, Focus, Key, Member, Pace, Schedule, Sight, Task};
+use monitor::{Attention, Demand, Focus, Key, Member, Observation, Pace, Recorded, Schedule, Sight, Task};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{CutFrom, Frozen, Killed, Late, Stuck};
@@ -294,4 +294,26 @@ fn a_page_without_a_gateway_that_asks_rarely_does_not_claim_to_have_seen_a_stop_
         page.pass(80);
         assert_eq!(page.status().problem(Key::Stopped).map(|stop| stop.is_exact), Some(is_seen), "every {every} s");
     }
+}
+
+/// Regression test: a gateway was restarted with a record, and the page never heard that all bookings failed there.
+#[test]
+fn a_server_that_keeps_no_record_is_asked_again_twice_a_minute_unless_the_refresh_is_off() {
+    for (every, asked) in [(Some(10 * SECOND), 4), (None, 0)] {
+        let mut page = settled(3, |demand| (demand.may_have_further_records, demand.every) = (true, every));
+        assert_eq!(counts(&mut page, 120, [Task::FurtherRecords]), [asked]);
+    }
+}
+
+/// Regression test: with a refresh of 3 min, "Correct the list of nodes" stood long after the list had shown the incident as over.
+#[test]
+fn an_address_of_another_cluster_is_checked_again_when_the_gateways_see_a_problem_end() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].is_foreign = true;
+    observer.pass(30);
+    assert!(!observer.status().nodes[2].needs_check);
+
+    let record = Recorded { last_end: Some(observer.now), ..Recorded::default() };
+    observer.monitor.handle([Observation::Recorded(Some(record))], observer.now);
+    assert!(observer.status().nodes[2].needs_check);
 }
