@@ -204,6 +204,11 @@ texts! {
             "Touché par une coupure\u{a0}: il pourrait perdre l’élection.",
             "Affected by a link failure: it might lose the election.";
         refused_learner = "Ne vote pas encore.", "Does not vote yet.";
+        refused_out_of_service = "En maintenance.", "Out of service.";
+        refused_unusable = "Les voyageurs ne peuvent pas compter sur lui.", "Travellers cannot count on it.";
+        refused_leader_needed =
+            "Les voyageurs d’une passerelle n’auraient peut-être aucun chemin vers un autre leader.",
+            "The travellers of a gateway may have no way to another leader.";
         refused_apart = "Isolé de la majorité.", "Isolated from the majority.";
         refused_at_risk =
             "Le cluster n’a aucun nœud de réserve sur lequel compter\u{a0}: une élection mettrait le quorum en danger.",

@@ -4,7 +4,8 @@ use failover::Timestamp;
 
 use crate::diagnosis::Diagnosis;
 use crate::policy::CLAIM_HOLDS;
-use crate::{Fault, Key, Status};
+use crate::usability::Usability;
+use crate::{Bookings, Fault, Key, Status};
 
 /// Two nodes claim to be the leader. The one with the newer term is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,6 +46,11 @@ pub enum Obstacle {
     Leads,
     /// It does not vote yet.
     Learner,
+    OutOfService,
+    /// It fails requests, or is unstable.
+    Unusable,
+    /// The travellers of a gateway depend on the present leader, and may have no way to another.
+    LeaderIsNeeded,
     /// Not every node has been checked.
     Unchecked,
     /// It has no contact with the majority.
@@ -105,6 +111,9 @@ impl Status {
         if candidate.is_learner {
             return Err(Obstacle::Learner);
         }
+        if candidate.is_out_of_service() {
+            return Err(Obstacle::OutOfService);
+        }
 
         self.may_fail().ok_or(Obstacle::Unchecked)?;
         if self.network.is_apart(node) || self.problem(Key::CutOff(node)).is_some() {
@@ -121,6 +130,12 @@ impl Status {
         // Another leader may be the cure for bookings that fail.
         if self.is_stopped() || self.tolerance_of_majority(&[]).unwrap_or(0) == 0 {
             return Err(Obstacle::AtRisk);
+        }
+        if self.usability(node) < Usability::Usable {
+            return Err(Obstacle::Unusable);
+        }
+        if self.bookings != Bookings::No && self.leading().is_some_and(|leader| self.is_last_resort(leader)) {
+            return Err(Obstacle::LeaderIsNeeded);
         }
 
         match candidate.lag {
@@ -141,9 +156,8 @@ impl Status {
 
         // A reason that concerns the whole cluster is more useful than one that concerns a single node.
         let obstacles: Vec<Obstacle> = candidates.iter().filter_map(|node| self.can_lead(*node).err()).collect();
-        if obstacles.contains(&Obstacle::AtRisk) {
-            return Err(Obstacle::AtRisk);
-        }
-        Err(obstacles.first().copied().unwrap_or(Obstacle::Silent))
+        let of_cluster =
+            obstacles.iter().find(|obstacle| matches!(obstacle, Obstacle::AtRisk | Obstacle::LeaderIsNeeded));
+        Err(of_cluster.or(obstacles.first()).copied().unwrap_or(Obstacle::Silent))
     }
 }

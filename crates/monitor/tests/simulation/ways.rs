@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Member, Observation, Pace, ReadOutcome, Remedy};
+use monitor::{Bookings, Member, Observation, Obstacle, Pace, ReadOutcome, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -280,4 +280,19 @@ fn no_node_is_to_be_restarted_while_the_gateways_may_mean_different_machines_by_
 fn a_leader_can_be_replaced_while_it_fails_all_bookings() {
     let page = watching(&[(0, Requests(Class::Bookings, Effect::Fail, 100))], &[], true, false);
     assert_eq!((page.status().bookings, page.status().successor(&[1])), (Bookings::No, Ok(1)));
+}
+
+/// Regression test: "Replace the leader" chose a node that the travellers' gateway did not reach, and bookings stopped.
+#[test]
+fn the_leader_is_not_replaced_by_a_node_that_travellers_may_be_unable_to_use() {
+    let failing = watching(&[(1, Erring)], &[1, 2, 3, 4], true, false);
+    assert_eq!((failing.status().can_lead(1), failing.status().successor(&[1, 2])), (Err(Obstacle::Unusable), Ok(2)));
+
+    let planned = watching(&[], &[], true, true);
+    assert_eq!(planned.status().successor(&[4, 3]), Ok(3));
+
+    for (forwarders, successor) in [(&[][..], Err(Obstacle::LeaderIsNeeded)), (&[2, 3, 4], Ok(1))] {
+        let hidden = with_two_gateways(&[(1, HiddenFrom(1))], forwarders, false);
+        assert_eq!(hidden.status().successor(&[1]), successor, "forwarders {forwarders:?}");
+    }
 }
