@@ -112,7 +112,7 @@ pub struct Ledger {
     /// Some gateway does not hear another, so not every failed booking is compared with those that were served.
     are_gateways_parted: bool,
     doubt: Doubt,
-    /// The same during a stop, which may be this gateway's alone. It ends with that.
+    /// The reads and sign-ins that have failed during the present stop, which may be this gateway's alone; `None` without a stop.
     doubt_in_stop: Option<Doubt>,
     reads: FailedReads,
     shutout: Shutout,

@@ -344,8 +344,7 @@ impl ServiceControls {
 /// Returns why the node at `index` is kept while bookings fail, and what else can be tried.
 fn until_bookings_work(index: usize, status: &monitor::Status) -> String {
     let text = maintenance();
-    let has_successor = (0..status.nodes.len()).any(|other| status.can_lead(other).is_ok());
-    if status.leading() == Some(index) && has_successor {
+    if status.leading() == Some(index) && (0..status.nodes.len()).any(|other| status.can_lead(other).is_ok()) {
         return format!("{} {}", text.until_bookings_work, text.try_other_leader);
     }
     text.until_bookings_work.to_owned()
