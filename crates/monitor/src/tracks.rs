@@ -192,13 +192,16 @@ impl Tracks {
         self.recorded_since(key).is_some()
     }
 
-    /// Returns whether the gateways have a problem that this page has yet to find. It may be asking the nodes only rarely.
-    pub fn is_behind_record(&self) -> bool {
+    /// Returns the problems of the gateways that this page has yet to find. It may be asking the nodes only rarely.
+    pub fn only_on_record(&self) -> impl Iterator<Item = Key> {
         let is_found = |key: Key| match key.subject() {
             Subject::Node(node) => self.nodes.get(node).is_some_and(|tracks| is_among(key, tracks.keyed(node))),
             Subject::Cluster | Subject::Link(..) => is_among(key, self.between_nodes()),
         };
-        self.by_gateways.as_ref().is_some_and(|recorded| !recorded.problems.keys().copied().all(is_found))
+        self.by_gateways
+            .iter()
+            .flat_map(|recorded| recorded.problems.keys().copied())
+            .filter(move |key| !is_found(*key))
     }
 
     fn recorded_since(&self, key: Key) -> Option<Timestamp> {

@@ -11,7 +11,6 @@ use crate::api_service::{ApiError, ApiService};
 use crate::components::dialog::Dialog;
 use crate::components::glyph::{DIAMOND, Glyph};
 use crate::data::Mutation;
-use crate::hooks::scoped;
 use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
@@ -213,7 +212,7 @@ fn row(control: LeadershipControl, index: usize) -> impl IntoView {
 /// Renders the button that replaces the node at `index`, the present leader, with any other node.
 fn relieve(control: LeadershipControl, index: usize) -> impl IntoView {
     let LeadershipControl { operator, transfers, asked, .. } = control;
-    let next = scoped(move || {
+    let next = Memo::new(move |_| {
         if transfers.is_busy() {
             return Err(Refusal::Busy);
         }

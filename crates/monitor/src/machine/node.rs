@@ -4,7 +4,7 @@ use failover::Maintenance;
 
 use super::{Monitor, undecided};
 use crate::diagnosis::Diagnosis;
-use crate::{Contact, Key, NodeStatus, Pace};
+use crate::{Contact, Key, NodeStatus, Pace, Subject};
 
 impl Monitor {
     pub(super) fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace) -> NodeStatus {
@@ -36,9 +36,9 @@ impl Monitor {
             || has_yet_to_catch_up
             || tracks.lagging.is_recent()
             || evidence.fails_calls().is_none()
-            || tracks.keyed(node).iter().any(|(key, track)| !track.is_found() && self.tracks.is_recorded(*key));
+            || self.tracks.only_on_record().any(|key| key.subject() == Subject::Node(node));
         // A page needs some seconds to find these itself.
-        let is_behind_on_record =
+        let is_left_out_on_record =
             [Key::Lagging(node), Key::CutOff(node)].into_iter().any(|key| self.tracks.is_recorded(key));
         let mut undecided = undecided(tracks.keyed(node));
         if self.tracks.experience.once_blamed.contains(&node) {
@@ -75,7 +75,7 @@ impl Monitor {
             is_dependable: diagnosis.is_member(node)
                 && is_sound
                 && !tracks.cut_off.is_found()
-                && !is_behind_on_record
+                && !is_left_out_on_record
                 && !diagnosis.seems_frozen(node)
                 && !may_fail_calls
                 && !has_yet_to_catch_up

@@ -169,7 +169,8 @@ fn nodes_without_a_problem_that_are_not_well_either_are_named_the_gravest_first(
     });
     let [title, _, why, _] = told(&all);
     assert_eq!(title, "Bookings continue. Node 2 is not responding normally.");
-    assert_eq!(why, "One may fail without any interruption. Node 1 is coming back. Node 0 is out of service.");
+    let margin = english(|| margin(&all).expect("bookings continue"));
+    assert_eq!(why, format!("{margin} Node 1 is coming back. Node 0 is out of service."));
 }
 
 #[test]

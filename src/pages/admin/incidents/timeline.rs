@@ -9,7 +9,7 @@ use status_record::{History, Incident, Spans};
 
 use super::lanes::{self, Lane, Shade};
 use crate::config::topology;
-use crate::hooks::{focused, is_shortcut, scoped, use_now};
+use crate::hooks::{focused, is_shortcut, use_now};
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::maintenance;
@@ -162,7 +162,7 @@ fn watched(history: &History, url: Option<&str>, window: Range<u64>) -> Spans {
 fn lane(all: Memo<Vec<Incident>>, operator: Operator, window: Memo<Range<u64>>, url: Option<String>) -> impl IntoView {
     let store = operator.cluster;
     let node = url.clone();
-    let name = scoped(move || match &node {
+    let name = Memo::new(move |_| match &node {
         Some(url) if store.index_of(url).is_some() || topology::name_of(url).is_some() => {
             capitalised(&node_name_of(&store.urls(), url))
         }
