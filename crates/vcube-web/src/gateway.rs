@@ -274,7 +274,12 @@ impl Gateway {
             // Some servers require a length with these methods (RFC 9110, 8.6).
             head.headers.insert(CONTENT_LENGTH, HeaderValue::from_static("0"));
         }
-        let response = self.send(node, route, call, Request::from_parts(head, Full::new(body)), watch).await?;
+        let response = self.send(node, route, call, Request::from_parts(head, Full::new(body)), watch).await;
+        if let (Err(Failure::Busy), Some(places)) = (&response, places) {
+            places.count_lack_of_files();
+        }
+
+        let response = response?;
         let is_compressed = may_compress && compression::is_suitable(&response);
         let mut response = self.returned(response, place, &mut watch.reading)?;
         if asks_about_compressed && response.status() == StatusCode::NOT_MODIFIED {

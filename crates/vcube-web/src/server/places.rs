@@ -109,6 +109,19 @@ impl Places {
         Usage { limit: self.limit, taken: book.taken, open: book.open.len(), refused: book.refused }
     }
 
+    /// Counts a call for which the system had no open file, although there was a place for it.
+    pub fn count_lack_of_files(&self) {
+        let mut book = locked(&self.book);
+        if book.count_refusal() {
+            tracing::warn!(
+                "Visitors are refused with 503: the system has no open file left, with {} connections in use ({} refusals \
+                 so far). Raise LimitNOFILE and fs.file-max, or find the process that holds the files.",
+                book.taken,
+                book.refused
+            );
+        }
+    }
+
     /// Returns whether a connection or a call has just been refused.
     pub fn is_full(&self) -> bool {
         locked(&self.book).refused_at.is_some_and(|at| at.elapsed() < FULL_FOR)
@@ -147,13 +160,23 @@ impl Book {
         self.last_ticket
     }
 
-    fn refuse(&mut self, limit: usize, client: Option<IpAddr>) {
+    /// Counts a refusal, and returns whether it is time for a line in the log.
+    fn count_refusal(&mut self) -> bool {
         self.refused += 1;
         self.refused_at = Some(Instant::now());
-        if self.warned_at.is_some_and(|warned_at| warned_at.elapsed() < WARN_EVERY) {
+
+        let is_due = self.warned_at.is_none_or(|warned_at| warned_at.elapsed() >= WARN_EVERY);
+        if is_due {
+            self.warned_at = self.refused_at;
+        }
+        is_due
+    }
+
+    fn refuse(&mut self, limit: usize, client: Option<IpAddr>) {
+        if !self.count_refusal() {
             return;
         }
-        self.warned_at = Some(Instant::now());
+
         let (taken, refused) = (self.taken, self.refused);
         match client.filter(|_| taken < limit) {
             Some(client) => tracing::warn!(

@@ -85,3 +85,30 @@ async fn one_address_is_refused_before_it_has_every_place_and_the_log_names_it()
     gateway.wait_for_log("127.0.0.1 is refused with 503").await;
     assert_eq!(gateway.log().matches("refused with 503").count(), 1, "{}", gateway.log());
 }
+
+/// Regression test: it answered 503 for 40 s, and neither its log nor `/admin` said so.
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_gateway_without_open_files_says_so_and_counts_as_full() {
+    use rustix::process::{Pid, Resource, Rlimit, getrlimit, prlimit};
+
+    let gateway = Running::start(&format!("--node http://{}", streaming().await));
+    let mut visitors = Vec::new();
+    for _ in 0..4 {
+        let mut visitor = gateway.open("127.0.0.1", HEALTH).await;
+        read_until(&mut visitor, "\r\nok\n").await;
+        visitors.push(visitor);
+    }
+
+    // The first streams may get the connections to the node that its checks have left open.
+    let process = Some(Pid::from_child(&gateway.process.0));
+    let none_left = Rlimit { current: Some(3), ..getrlimit(Resource::Nofile) };
+    let usual = prlimit(process, Resource::Nofile, none_left).unwrap();
+    for visitor in &mut visitors {
+        visitor.write_all(STREAM.as_bytes()).await.unwrap();
+    }
+    gateway.wait_for_log("refused with 503: the system has no open file left").await;
+
+    prlimit(process, Resource::Nofile, usual).unwrap();
+    assert!(gateway.ask("GET /status.json", &[]).await.text.contains(r#""isFull":true"#));
+}
