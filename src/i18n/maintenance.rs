@@ -92,6 +92,9 @@ texts! {
         refused: Template<1> =
             t("Sans le {0}, les nœuds sains et en service ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
             t("Without {0}, the nodes that are healthy and in service are no majority. First repair the other nodes and their links, or return them to service.");
+        too_small =
+            "Un cluster de moins de trois nœuds ne peut se passer d’aucun. Ajoutez des nœuds, ou prévoyez une interruption des réservations.",
+            "A cluster of fewer than three nodes cannot spare any. Add nodes, or plan for an interruption of bookings.";
         until_bookings_work =
             "Tant que les réservations échouent ou s’interrompent sans cesse, cette page ne peut pas savoir de quels nœuds elles ont besoin.",
             "While bookings fail or keep stopping, this page cannot tell which nodes they need.";

@@ -141,6 +141,7 @@ impl ServiceControls {
         let missing = (!others.is_empty()).then(|| text.missing.sentence([&with_article(&others)]));
         let doubt = doubt_about_unlisted(&self.operator.status());
         let remedy = match self.operator.status().remainder(index) {
+            _ if self.operator.status().size == self.operator.status().needed() => text.too_small.to_owned(),
             _ if doubt.is_some() => text.complete_list.to_owned(),
             Some(Remainder::NoWayToLeader) => format!("{} {}", problems().may_not_forward, text.repair_others),
             Some(Remainder::TravellersUnserved) => format!("{} {}", text.relied_on, text.repair_others),

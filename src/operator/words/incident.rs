@@ -78,11 +78,13 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     }
 
     let mut sentences = name_problems(&alert.began);
+    let has_stop_ended = alert.ended.iter().any(|problem| problem.key == Key::Stopped) && !alert.was_way_at_fault;
     for problem in &alert.ended {
         let nodes = problem.key.nodes();
         let resolved = |what: String| problems().resolved.fill([&what]);
         sentences.push(match problem.recorded_as {
             Fault::Offline { .. } => problems().site_is_back.to_owned(),
+            Fault::FailingBookings { .. } if has_stop_ended => continue,
             Fault::FailingBookings { .. } => record().no_longer_failing.to_owned(),
             Fault::Stopped if alert.was_way_at_fault => problems().nodes_are_back.to_owned(),
             Fault::Stopped if status.bookings != Bookings::Yes => problems().majority_is_back.to_owned(),
@@ -208,6 +210,13 @@ mod tests {
             told(&[], &[problem(Key::Stopped, Fault::Stopped)], &status),
             "A majority answers again, but it is not confirmed that bookings have resumed. 3 of 3 nodes answer."
         );
+    }
+
+    #[test]
+    fn bookings_that_have_failed_and_then_stopped_resume_in_one_sentence() {
+        let failing = problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3, at: FailsAt::Booking });
+        let ended = [problem(Key::Stopped, Fault::Stopped), failing];
+        assert_eq!(told(&[], &ended, &well(3)), "Bookings have resumed. 3 of 3 nodes are healthy.");
     }
 
     #[test]
