@@ -264,7 +264,7 @@ impl Status {
             fault => fault.is_unreachable(),
         };
         let awaits_maintenance = !majority.answers && self.nodes.iter().any(is_stopped_for_maintenance);
-        if awaits_maintenance || self.problems.iter().any(explains_it) {
+        if awaits_maintenance || self.is_leader_out_of_reach || self.problems.iter().any(explains_it) {
             return None;
         }
         Some(Remedy::Unknown)

@@ -70,13 +70,23 @@ pub(crate) struct Reign {
     /// Its term and its node.
     claim: Option<(u64, usize)>,
     since: Timestamp,
+    /// The newest term in which any node has had a leader, which the observer may not reach.
+    term: Option<u64>,
+    /// When that last changed.
+    pub elected_at: Timestamp,
 }
 
 impl Reign {
     pub fn review(&mut self, diagnosis: &Diagnosis<'_>, now: Timestamp) {
         let newest = diagnosis.claimants().filter_map(|(node, claim)| Some((claim.term?, node))).max();
         if newest != self.claim {
-            *self = Self { claim: newest, since: now };
+            (self.claim, self.since) = (newest, now);
+        }
+
+        let claims = diagnosis.witnesses().map(|node| diagnosis.peers.claims[node]);
+        let term = claims.filter(|claim| claim.quorum == Some(true)).filter_map(|claim| claim.term).max();
+        if term.is_some_and(|term| self.term.replace(term).is_some_and(|before| before != term)) {
+            self.elected_at = now;
         }
     }
 

@@ -225,7 +225,14 @@ impl Monitor {
     }
 
     fn stop<'a>(&'a self, diagnosis: &'a Diagnosis<'a>) -> Stop<'a> {
-        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read, led_at: self.led_at }
+        Stop {
+            diagnosis,
+            tracks: &self.tracks,
+            lookout: &self.lookout,
+            has_read: self.has_read,
+            led_at: self.led_at,
+            elected_at: self.reign.elected_at,
+        }
     }
 
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.

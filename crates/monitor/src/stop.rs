@@ -21,6 +21,8 @@ pub struct Stop<'a> {
     pub has_read: bool,
     /// When a leader last said that it had a majority.
     pub led_at: Option<Timestamp>,
+    /// When the observer learned of the last election.
+    pub elected_at: Timestamp,
 }
 
 /// What follows from that.
@@ -75,7 +77,10 @@ impl Stop<'_> {
         }
 
         if let Some(leader) = diagnosis.leader.filter(|one| one.leads && diagnosis.keeps_bookings_out(one.node)) {
-            return self.without_way_to(leader.node);
+            return self.without_way_to_leader(diagnosis.is_running(leader.node));
+        }
+        if diagnosis.is_leader_out_of_reach() {
+            return self.without_way_to_leader(true);
         }
 
         let has_majority = diagnosis.has_majority();
@@ -115,9 +120,9 @@ impl Stop<'_> {
     }
 
     /// Travellers may have a way to a leader that its peers reach. Only a gateway is on their way, so a page goes by the record.
-    fn without_way_to(&self, leader: usize) -> Finding {
-        let is_gateway = self.diagnosis.evidence()[leader].facts().is_some_and(|facts| facts.is_of_gateway);
-        let has_nobody_a_way = !self.diagnosis.is_running(leader) || self.tracks.is_recorded(Key::Stopped);
+    fn without_way_to_leader(&self, is_reached_by_peers: bool) -> Finding {
+        let is_gateway = self.diagnosis.evidence().iter().filter_map(Evidence::facts).any(|facts| facts.is_of_gateway);
+        let has_nobody_a_way = !is_reached_by_peers || self.tracks.is_recorded(Key::Stopped);
         Finding::present_if(is_gateway || has_nobody_a_way, Fault::Stopped)
     }
 
@@ -189,11 +194,12 @@ impl Stop<'_> {
     }
 
     /// Returns whether a booking of this time was made after the last node had failed, also at the gateways that had still reached it.
+    /// One that an earlier leader has taken does not show that there is a way to the present one.
     fn follows_failures(&self, booked_at: Timestamp) -> bool {
         let silent = self.diagnosis.evidence().iter().filter(|node| !node.contact().answers());
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
         let losses = silent.map(|node| node.contact_since().max(node.dispute().ended));
-        let failed_at = losses.chain(errors).fold(self.lookout.sighted, Timestamp::max);
+        let failed_at = losses.chain(errors).fold(self.lookout.sighted.max(self.elected_at), Timestamp::max);
         booked_at > failed_at + BOOKING_TAKES
     }
 

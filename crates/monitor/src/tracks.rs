@@ -6,7 +6,7 @@ use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM};
+use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded, Subject};
@@ -24,6 +24,8 @@ pub struct Tracks {
     pub seen_to_recur: BTreeSet<(usize, usize)>,
     /// For each node that is cut off: the peers to which its links have failed since then.
     pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
+    /// For each node that is cut off: when its links were last not known to work, if that was a moment ago.
+    pub unsound_at: BTreeMap<usize, Timestamp>,
     pub by_gateways: Option<Recorded>,
     pub experience: Experience,
 }
@@ -225,7 +227,10 @@ impl Tracks {
 
     /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.
     fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>) -> Finding {
-        let finding = diagnosis.isolation(node);
+        let finding = match diagnosis.isolation(node) {
+            Finding::Unknown if self.have_others_booked(node, diagnosis) => Finding::Present(Fault::CutOff),
+            finding => finding,
+        };
         if !self.nodes[node].cut_off.is_found() {
             self.lost_peers.remove(&node);
             return finding;
@@ -245,10 +250,20 @@ impl Tracks {
         if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
     }
 
-    /// Returns whether the network may be why a node is cut off. Repaired links pass their tests before it has rejoined.
-    pub fn is_parted(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+    /// Returns whether bookings show a majority beside a node, among peers that do not report one, as during an upgrade. A page has
+    /// that from the record.
+    fn have_others_booked(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let claims = &diagnosis.peers.claims;
+        let is_untold = diagnosis.witnesses().any(|peer| claims[peer].quorum.is_none());
+        let has_booked = self.experience.sent_at.is_some_and(|at| at + SAME_ROUND >= claims[node].at);
+        is_untold && (has_booked || self.is_recorded(Key::CutOff(node)))
+    }
+
+    /// Returns whether the network may be why a node is cut off. Repaired links pass their tests before it has rejoined, and
+    /// those of a node that is starved of processor time pass every other one.
+    pub fn is_parted(&self, node: usize) -> bool {
         let has_lost_peer = self.lost_peers.get(&node).is_some_and(|lost| !lost.is_empty());
-        self.nodes[node].cut_off.is_found() && (has_lost_peer || !diagnosis.has_sound_links(node))
+        self.nodes[node].cut_off.is_found() && (has_lost_peer || self.unsound_at.contains_key(&node))
     }
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
@@ -329,6 +344,10 @@ impl Tracks {
             track.backdate(track.relapses.recurs_since());
         }
         self.links.retain(|_, track| track.is_recent());
+
+        let cut_off = (0..self.nodes.len()).filter(|node| self.nodes[*node].cut_off.is_found());
+        self.unsound_at.extend(cut_off.filter(|node| !diagnosis.has_sound_links(*node)).map(|node| (node, now)));
+        self.unsound_at.retain(|_, at| now.since(*at) < ANSWERS_WITHIN);
     }
 }
 

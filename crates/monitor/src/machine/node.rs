@@ -65,7 +65,7 @@ impl Monitor {
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),
             is_surely_missed: diagnosis.peers.is_surely_missed(node),
             is_followed: diagnosis.peers.is_followed(node),
-            is_parted: self.tracks.is_parted(node, diagnosis),
+            is_parted: self.tracks.is_parted(node),
             reports_quorum: evidence.claim(node).quorum.is_some(),
             forwards_writes: evidence.forwards_writes,
             is_member: diagnosis.is_member(node),

@@ -213,7 +213,8 @@ fn the_list_is_to_be_corrected_if_it_lacks_the_leader_and_no_node_forwards_booki
             node.reply = Reply::Report(PeerReport { size: 4, forwards_writes: Some(forwards), ..report.clone() });
         }
         observer.pass(10);
-        assert_eq!(observer.status().is_leader_out_of_reach, !forwards, "before anybody has tried to book");
+        let is_told = observer.status().problem(Key::Stopped).is_some_and(|stop| stop.is_confirmed);
+        assert_eq!(is_told, !forwards, "before anybody has tried to book");
 
         let failures = Failures { since: observer.now, attempts: 20, at: FailsAt::Booking };
         let experience = Experience { failures: Some(failures), ..Experience::default() };

@@ -1,7 +1,7 @@
 //! An observer that checks three nodes every second. A test says how each of them answers.
 
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
-use monitor::{Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, Status};
+use monitor::{Experience, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, Status};
 
 use crate::page::SECOND;
 
@@ -69,6 +69,12 @@ impl Observer {
             }
             self.monitor.handle(observations, self.now);
         }
+    }
+
+    /// Tells the monitor that a booking has just succeeded.
+    pub fn hear_of_booking(&mut self) {
+        let experience = Experience { succeeded_at: Some(self.now), sent_at: Some(self.now), ..Experience::default() };
+        self.monitor.handle([Observation::Bookings(experience)], self.now);
     }
 
     /// Has both followers report that they hear node 0 lead, and have just failed to reach it.

@@ -1,7 +1,10 @@
 //! What is said while a witness is missing, or changes its word from one second to the next.
 
-use failover::{Duration, HealthReport, Timestamp};
-use monitor::{Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Recorded, Remedy, Reply};
+use failover::{Duration, HealthReport, Role, Timestamp};
+use monitor::{
+    Bookings, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Recorded, Remedy, Reply, View,
+};
+use serde_json::json;
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
 use crate::observer::{Observer, REFUSED};
@@ -378,5 +381,65 @@ fn a_silent_node_that_the_gateways_find_slow_is_unreachable_and_one_that_refuses
         page.cluster.defects.extend([0, 1, 2].map(|node| (node, defect)));
         page.pass(30);
         assert_eq!(page.status().problem(Key::Absent(0)).map(|problem| problem.fault.as_str()), Some(kind));
+    }
+}
+
+/// Regression test: the only upgraded node was "healthy", although it said itself that it had no majority.
+#[test]
+fn a_node_without_a_majority_is_cut_off_if_people_book_at_peers_that_do_not_report_theirs() {
+    for do_people_book in [true, false] {
+        let mut observer = Observer::start();
+        observer.nodes.iter_mut().for_each(|node| node.health = HealthReport::default());
+        observer.nodes[2].health.quorum = Some(false);
+
+        for second in 0..20 {
+            if do_people_book || second == 0 {
+                observer.hear_of_booking();
+            }
+            observer.pass(1);
+        }
+        assert_eq!(observer.status().problem(Key::CutOff(2)).is_some(), do_people_book);
+    }
+}
+
+/// Regression test: bookings "continued" for seconds after a node had been elected to which nobody had a way.
+#[test]
+fn a_booking_from_before_an_election_does_not_show_that_bookings_get_to_the_new_leader() {
+    let body = json!({ "term": 2, "leaderId": 7, "quorum": true, "peers": [{ "nodeId": 7, "state": "correct" }] });
+    let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
+    let mut observer = Observer::settled();
+    observer.hear_of_booking();
+
+    for node in &mut observer.nodes {
+        (node.health.role, node.health.term) = (Some(Role::Follower), Some(2));
+        node.reply = Reply::Report(PeerReport { size: 4, forwards_writes: Some(false), ..report.clone() });
+    }
+    observer.pass(1);
+    assert_eq!(observer.status().bookings, Bookings::Unknown);
+    assert_eq!(observer.checks_until(|status, _| status.is_stopped()), Some(3));
+}
+
+/// Regression test: the advice for a node that was starved of processor time changed every second.
+#[test]
+fn the_advice_for_a_node_that_is_cut_off_stays_while_its_links_pass_every_other_test() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].health.quorum = Some(false);
+
+    for second in 0..20 {
+        for (position, node) in observer.nodes.iter_mut().enumerate() {
+            let test = |peer: usize| {
+                let is_in_doubt = position == 2 && second % 2 == 0;
+                PeerTest { peer, passed: (!is_in_doubt).then_some(true), is_own: true, at: observer.now }
+            };
+            let tests = (0..3).filter(|peer| *peer != position).map(test).collect();
+            let (term, quorum) = (node.health.term, node.health.quorum);
+            node.reply =
+                Reply::Report(PeerReport { term, leader: Some(0), quorum, size: 3, tests, ..PeerReport::default() });
+        }
+        observer.pass(1);
+
+        if second >= 10 {
+            assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![2])], "{second}");
+        }
     }
 }
