@@ -53,6 +53,10 @@ texts! {
             "The service did not accept your credentials. Sign in again.";
         /// Values: the advice and the HTTP status.
         refused: Template<2> = t("{0} (HTTP\u{a0}{1})"), t("{0} (HTTP\u{a0}{1})");
+        /// A 403 that does not say why.
+        blocked =
+            "Votre rôle ne permet pas cette action, ou un pare-feu l’a bloquée. Adressez-vous à votre administrateur.",
+            "Your role does not allow this action, or a firewall has blocked it. Ask your administrator.";
         forbidden =
             "Votre rôle ne permet pas cette action. Demandez l’accès à votre administrateur.",
             "Your role does not allow this action. Ask your administrator for access.";
@@ -120,8 +124,9 @@ pub fn error_text(error: &ApiError) -> String {
         ApiError::OutcomeUnknown { node: None } => text.unknown,
         ApiError::Unauthorized { message } => return text.with(text.unauthorized, message.as_deref()),
         ApiError::Refused { code: Some(code), .. } if code == ORIGIN_NOT_ALLOWED => text.origin,
-        ApiError::Refused { status, message, .. } => {
+        ApiError::Refused { status, code, message } => {
             let advice = match status {
+                403 if code.is_none() && message.is_none() => text.blocked,
                 403 => text.forbidden,
                 404 if error.is_gone() => text.not_found,
                 404 | 405 => text.no_route,
@@ -252,6 +257,7 @@ mod tests {
             (400, None, text.invalid),
             (422, None, text.invalid),
             (403, Some("forbidden"), text.forbidden),
+            (403, None, text.blocked),
             (404, Some("not_found"), text.not_found),
             (404, None, text.no_route),
             (405, None, text.no_route),
