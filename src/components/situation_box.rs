@@ -53,15 +53,16 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         None => summary::title(now, &|problem| clock.lasted(problem)),
     });
     let why = operator.select(move |now| {
-        if !is_headline.get() || expert {
-            return for_experts.unwrap_or(explanation)(now);
+        let of_nodes = || for_experts.unwrap_or(explanation)(now);
+        if !is_headline.get() {
+            return of_nodes();
         }
         // How many nodes may fail says nothing about a machine that also has the last gateway.
         let gateways = operator.gateways();
         if gateways.is_certain() {
             with_needed(gateways.advice(), now)
         } else {
-            format!("{} {}", gateways.advice(), explanation(now))
+            format!("{} {}", gateways.advice(), of_nodes())
         }
     });
 

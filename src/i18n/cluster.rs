@@ -169,8 +169,8 @@ texts! {
         relieve_title: Template<1> = t("Remplacer le {0} comme leader\u{a0}?"), t("Replace {0} as the leader?");
         /// Value: the next leader.
         relieved_by: Template<1> =
-            t("Le {0} devient leader\u{a0}: son journal est le plus à jour."),
-            t("{0} becomes the leader: its log is the most up to date.");
+            t("Le {0} devient leader\u{a0}: des nœuds qui le peuvent, c’est le plus à jour."),
+            t("{0} becomes the leader: of the nodes that can, it is the most up to date.");
         /// Value: the number of further failures that the cluster would tolerate.
         stop_leaves: Counted<1> =
             Counted {
@@ -189,8 +189,8 @@ texts! {
             "Sans lui, le quorum peut être perdu, ce qui arrête les réservations.",
             "Without it, the quorum may be lost, which stops bookings.";
         stop_leaves_unserved =
-            "Ne l’arrêtez pas\u{a0}: des voyageurs peuvent en dépendre, car un autre nœud ne les a pas servis.",
-            "Do not stop it: travellers may depend on it, because another node has failed them.";
+            "Ne l’arrêtez pas\u{a0}: des voyageurs peuvent en dépendre, car ils ne peuvent pas compter sur un autre nœud.",
+            "Do not stop it: travellers may depend on it, because they cannot count on another node.";
         stop_leaves_no_way =
             "Ne l’arrêtez pas\u{a0}: sans lui, les réservations risquent de ne pas parvenir au leader.",
             "Do not stop it: without it, bookings might not get to the leader.";
@@ -236,8 +236,8 @@ texts! {
         cancel = "Annuler", "Cancel";
         /// Values: the new leader, its term, and the time since the request.
         led: Template<3> =
-            t("{0} est devenu leader (mandat\u{a0}{1}), {2} après la demande. Les réservations ont attendu au plus ce temps."),
-            t("{0} became the leader (term\u{a0}{1}), {2} after the request. Reservations waited at most that long.");
+            t("{0} est devenu leader (mandat\u{a0}{1}), {2} après la demande. L’élection a retenu les réservations au plus ce temps."),
+            t("{0} became the leader (term\u{a0}{1}), {2} after the request. The election held reservations up for at most that long.");
         /// Value: the time without a known leader.
         stall: Template<1> =
             t("Le cluster est resté sans leader pendant {0}."),

@@ -47,7 +47,7 @@ pub enum Obstacle {
     /// It does not vote yet.
     Learner,
     OutOfService,
-    /// It fails requests, or is unstable.
+    /// It fails requests or is unstable, or the travellers of some gateway would have no way to it.
     Unusable,
     /// The travellers of a gateway depend on the present leader, and may have no way to another.
     LeaderIsNeeded,
@@ -137,11 +137,11 @@ impl Status {
         if has_lasting_cut || self.network.cuts.iter().any(|cut| cut.from == node || cut.to == node) {
             return Err(Obstacle::Cut);
         }
-        // Another leader may be the cure for bookings that fail.
-        if self.is_stopped() || self.tolerance_of_majority(&[]).unwrap_or(0) == 0 {
+        if !self.can_afford_election() {
             return Err(Obstacle::AtRisk);
         }
-        if self.usability(node) < Usability::Usable {
+        if self.usability(node) < Usability::Usable || (candidate.is_unusable_somewhere && !self.has_forwarder_to(node))
+        {
             return Err(Obstacle::Unusable);
         }
         if self.bookings != Bookings::No && self.leading().is_some_and(|leader| self.is_last_resort(leader)) {
@@ -154,13 +154,27 @@ impl Status {
         }
     }
 
+    /// Returns whether a node is to spare, which may be a leader that is not counted on. Another may be the cure for its problem.
+    fn can_afford_election(&self) -> bool {
+        let is_leader_missing = self.leading().is_some_and(|leader| !self.nodes[leader].is_dependable);
+        !self.is_stopped() && self.tolerance_of_majority(&[]).is_some_and(|spares| spares > 0 || is_leader_missing)
+    }
+
+    /// Returns whether a node that travellers can use would forward their bookings to this `leader`.
+    pub fn has_forwarder_to(&self, leader: usize) -> bool {
+        let forwarders = self.nodes_where(|node| node.forwards_writes == Some(true) && !node.is_unusable_somewhere);
+        forwarders.into_iter().any(|node| node != leader && self.usability(node) >= Usability::Usable)
+    }
+
     /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.
+    /// One that every gateway can use is preferred.
     ///
     /// # Errors
     /// Returns the reason if none can.
     pub fn successor(&self, candidates: &[usize]) -> Result<usize, Obstacle> {
         let able = candidates.iter().copied().filter(|node| self.can_lead(*node).is_ok());
-        if let Some(best) = able.min_by_key(|node| self.nodes[*node].lag.unwrap_or(u64::MAX)) {
+        let rank = |node: &usize| (self.nodes[*node].is_unusable_somewhere, self.nodes[*node].lag.unwrap_or(u64::MAX));
+        if let Some(best) = able.min_by_key(rank) {
             return Ok(best);
         }
 

@@ -57,7 +57,7 @@ impl Status {
         }
 
         Some(match self.without(node) {
-            Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
+            Some(_) if self.nodes[node].is_member && !self.nodes[node].votes => Remainder::Unchanged,
             Some(left) => Remainder::Majority(left),
             None if self.tolerance(&self.addresses_of(node)).is_some() => {
                 if self.last_ways_to_leader().contains(&node) {

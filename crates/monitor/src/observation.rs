@@ -47,6 +47,8 @@ pub struct Recorded {
     pub present: BTreeSet<usize>,
     /// The nodes of which none of them gets a report.
     pub unreported: BTreeSet<usize>,
+    /// The nodes that the travellers of some gateway cannot count on, or that it does not list.
+    pub unusable_somewhere: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
     pub scope: Scope,
     /// The links that count as cut because they keep failing, although they may work at this moment.

@@ -106,6 +106,8 @@ pub struct NodeStatus {
     pub(crate) is_parted: bool,
     /// It says whether it has a majority.
     pub(crate) reports_quorum: bool,
+    /// See [`crate::Recorded::unusable_somewhere`].
+    pub(crate) is_unusable_somewhere: bool,
     /// Whether it passes bookings on to the leader; `None` if it does not say.
     pub(crate) forwards_writes: Option<bool>,
     pub(crate) is_member: bool,

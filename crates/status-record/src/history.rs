@@ -23,6 +23,8 @@ pub struct History {
     pub reached_elsewhere: BTreeSet<String>,
     /// The nodes that any gateway reaches now, with their reports if they should give any.
     pub in_sight: BTreeSet<String>,
+    /// The nodes that travellers can count on at every gateway which has any such; `None` if no gateway has.
+    pub usable_everywhere: Option<BTreeSet<String>>,
     pub relied_on: Vec<Reliance>,
     /// One for each node that travellers need if it is out of service.
     pub stand_ins: Vec<Reliance>,
@@ -98,12 +100,14 @@ impl History {
         let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
         let missed = witnesses.iter().filter(|witness| !witness.is_lost).map(Witness::missed_only_here);
+        let usable = witnesses.iter().map(Witness::usable_nodes).filter(|nodes| !nodes.is_empty());
         Self {
             incidents,
             recurring_links,
             recurring_in_one_record: failover::sort::collect(witnesses.iter().flat_map(Witness::recurring_kinds)),
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
+            usable_everywhere: usable.reduce(|all, own| &all & &own),
             relied_on,
             stand_ins,
             has_unserved: replicas.iter().any(|replica| replica.has_unserved()),

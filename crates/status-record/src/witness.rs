@@ -181,6 +181,15 @@ impl Witness {
         present.into_iter().flat_map(|run| &run.nodes).filter(move |node| !is_missed(node))
     }
 
+    /// Returns those of the [nodes in sight](Self::nodes_in_sight) that its travellers can count on.
+    pub fn usable_nodes(&self) -> BTreeSet<String> {
+        let is_usable = |node: &&String| {
+            let problems = [Kind::FailingCalls, Kind::Unstable].map(|kind| (kind, vec![(*node).clone()]));
+            !problems.iter().flat_map(|topic| self.incidents_of(topic)).any(Incident::is_open)
+        };
+        failover::sort::collect(self.nodes_in_sight().filter(is_usable).cloned())
+    }
+
     /// Returns when it has checked a node.
     pub fn times_of_watching(&self, node: &String) -> Spans {
         let runs: Spans = self.runs.iter().filter(|run| run.nodes.contains(node)).map(|run| run.span.clone()).collect();

@@ -8,7 +8,7 @@ use super::elect::{Change, Refusal, elect, offers_election};
 use crate::api_service::endpoints::cluster::NodeAnswer;
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiError, ApiService};
-use crate::components::dialog::Dialog;
+use crate::components::dialog::{Dialog, notice_dialog};
 use crate::components::glyph::{DIAMOND, Glyph};
 use crate::data::Mutation;
 use crate::i18n::cluster::{ClusterText, cluster};
@@ -85,6 +85,13 @@ struct LeadershipControl {
 }
 
 impl LeadershipControl {
+    /// Returns why the node at `index` cannot be asked to become the leader now, and tracks that.
+    fn refusal(self, index: usize) -> Option<Refusal> {
+        let is_offered = offers_election(&self.operator.matrix(), index);
+        let is_able = is_offered.and(self.operator.status().can_lead(index).map_err(Refusal::Cluster));
+        is_able.err().or_else(|| self.transfers.is_busy().then_some(Refusal::Busy))
+    }
+
     fn transfer(self, index: usize) {
         self.asked.set(None);
         self.transfers.track(&index.to_string(), async move {
@@ -151,10 +158,7 @@ pub(super) fn leadership(operator: Operator) -> impl IntoView {
 
 fn row(control: LeadershipControl, index: usize) -> impl IntoView {
     let LeadershipControl { operator, transfers, .. } = control;
-    let refused = operator.select(move |status| {
-        let is_able = offers_election(&operator.matrix(), index).and(status.can_lead(index).map_err(Refusal::Cluster));
-        is_able.err().or_else(|| transfers.is_busy().then_some(Refusal::Busy))
-    });
+    let refused = Memo::new(move |_| control.refusal(index));
     let leads = operator.select(move |status| status.leading() == Some(index));
     let is_busy = move || transfers.is_pending(&index.to_string());
     let why = move || refused.get().filter(|_| !is_busy()).map(|refusal| reason(cluster(), refusal));
@@ -275,7 +279,7 @@ fn reason(text: &ClusterText, refusal: Refusal) -> String {
     .to_owned()
 }
 
-/// Renders the confirmation, which states the cost of the change.
+/// Renders the confirmation, which states the cost of the change. It gives way to a refusal while something stands against that.
 fn question(control: LeadershipControl) -> impl IntoView {
     let LeadershipControl { operator, asked, .. } = control;
     let target = move || asked.get().map(|transfer| node_name(transfer.target)).unwrap_or_default();
@@ -289,6 +293,14 @@ fn question(control: LeadershipControl) -> impl IntoView {
     let relieved = move |index: usize| {
         let left = operator.status().remainder(index);
         left.map(remainder).into_iter().chain([cluster().relieved_by.sentence([&target()])])
+    };
+    let doubt = move || {
+        let target = asked.get()?.target;
+        let gateways = operator.gateways();
+        let may_miss_it =
+            (gateways.hides_needs() || gateways.has_unrecorded) && !operator.status().has_forwarder_to(target);
+        let words = may_miss_it.then(|| maintenance().may_miss_leader.fill([&node_name(target)]))?;
+        Some(view! { <p data-testid="elect-doubt"><strong>{words}</strong></p> })
     };
     let cost = move || {
         let text = cluster();
@@ -307,17 +319,29 @@ fn question(control: LeadershipControl) -> impl IntoView {
             control.transfer(transfer.target);
         }
     };
+    let close = Callback::new(move |()| asked.set(None));
+    let refused = Memo::new(move |_| control.refusal(asked.get()?.target));
+    let refusal = notice_dialog(
+        Signal::derive(move || refused.get().is_some()),
+        Signal::derive(move || maintenance().cannot_lead_title.sentence([&target()])),
+        Signal::derive(move || maintenance().close.to_owned()),
+        close,
+        view! { <p data-testid="elect-withdrawn">{move || refused.get().map(|refusal| reason(cluster(), refusal))}</p> }.into_any(),
+    );
+
     view! {
         <Dialog
-            open=Signal::derive(move || asked.get().is_some())
+            open=Signal::derive(move || asked.get().is_some() && refused.get().is_none())
             title=Signal::derive(title)
-            on_cancel=Callback::new(move |()| asked.set(None))
+            on_cancel=close
             on_accept=Callback::new(move |()| accept())
             no=Signal::derive(move || cluster().cancel.to_owned())
             yes=Signal::derive(move || cluster().lead_of.fill([&target()]))
         >
+            {doubt}
             <ul class="lever-cost">{cost}</ul>
         </Dialog>
+        {refusal}
     }
 }
 
@@ -335,7 +359,7 @@ mod tests {
         let ms = Duration::from_millis;
         let said = |change| in_english(|| Outcome::Changed(2, change).words());
         let smooth = Change { led_after: Some(ms(280)), term: Some(7), ..Change::default() };
-        let led = "Node 2 became the leader (term 7), 280 ms after the request. Reservations waited at most that long.";
+        let led = "Node 2 became the leader (term 7), 280 ms after the request. The election held reservations up for at most that long.";
 
         assert_eq!(said(smooth), format!("{led} The cluster had a leader throughout."));
         assert_eq!(

@@ -67,6 +67,11 @@ impl Monitor {
             is_followed: diagnosis.peers.is_followed(node),
             is_parted: self.tracks.is_parted(node),
             reports_quorum: evidence.claim(node).quorum.is_some(),
+            is_unusable_somewhere: self
+                .tracks
+                .by_gateways
+                .as_ref()
+                .is_some_and(|all| all.unusable_somewhere.contains(&node)),
             forwards_writes: evidence.forwards_writes,
             is_member: diagnosis.is_member(node),
             runs,

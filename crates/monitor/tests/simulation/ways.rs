@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Member, Observation, Obstacle, Pace, ReadOutcome, Remedy};
+use monitor::{Bookings, Member, Observation, Obstacle, Pace, ReadOutcome, Remainder, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -291,8 +291,31 @@ fn the_leader_is_not_replaced_by_a_node_that_travellers_may_be_unable_to_use() {
     let planned = watching(&[], &[], true, true);
     assert_eq!(planned.status().successor(&[4, 3]), Ok(3));
 
-    for (forwarders, successor) in [(&[][..], Err(Obstacle::LeaderIsNeeded)), (&[2, 3, 4], Ok(1))] {
+    let cases = [(&[][..], [Err(Obstacle::Unusable), Err(Obstacle::LeaderIsNeeded)]), (&[2, 3, 4], [Ok(1), Ok(2)])];
+    for (forwarders, successors) in cases {
         let hidden = with_two_gateways(&[(1, HiddenFrom(1))], forwarders, false);
-        assert_eq!(hidden.status().successor(&[1]), successor, "forwarders {forwarders:?}");
+        let found = [&[1][..], &[1, 2]].map(|candidates| hidden.status().successor(candidates));
+        assert_eq!(found, successors, "forwarders {forwarders:?}");
+    }
+}
+
+/// Regression test: the cure for a leader that failed bookings was a node that the travellers' gateway did not reach.
+#[test]
+fn a_leader_that_fails_bookings_is_replaced_by_a_node_that_every_gateway_reaches() {
+    let page = with_two_gateways(&[(1, HiddenFrom(1)), (0, Requests(Class::Bookings, Effect::Fail, 100))], &[], false);
+    assert_eq!(page.status().bookings, Bookings::No);
+    assert_eq!(page.status().successor(&[1, 2]), Ok(2));
+}
+
+/// Regression test: it was refused for lack of a spare, and stopping the leader was said to change nothing.
+#[test]
+fn the_leader_of_three_nodes_can_be_replaced_if_it_alone_has_a_problem() {
+    for (slow, successor) in [(0, Ok(2)), (1, Err(Obstacle::AtRisk))] {
+        let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+        page.cluster.defects.push((slow, Late));
+        page.pass(40);
+
+        assert_eq!(page.status().successor(&[2]), successor);
+        assert_eq!(page.status().remainder(slow), Some(Remainder::Majority(0)));
     }
 }

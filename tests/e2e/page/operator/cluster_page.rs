@@ -297,6 +297,19 @@ async fn before_a_node_is_relieved_the_page_says_whether_a_majority_remains_and_
     world.browser.wait_for_element("[data-testid=without-node][data-majority=false]").await;
 }
 
+/// Regression test: a dialog that had been left open made a node the leader that travellers no longer reached.
+#[tokio::test]
+async fn an_open_dialog_withdraws_its_offer_when_the_node_can_no_longer_lead() {
+    let world = watched(3, "admin").await;
+    let follower = (world.cluster.wait_for_leader().await.unwrap() + 1) % 3;
+    world.browser.click(&format!("[data-testid=elect][data-node-index='{follower}']:not([aria-disabled])")).await;
+    world.browser.wait_for_element("dialog[open] [data-testid=confirm-accept]").await;
+
+    world.cluster.kill(follower).unwrap();
+    world.browser.wait_for_text("dialog[open] [data-testid=elect-withdrawn]", "Ne répond pas").await;
+    assert_eq!(world.browser.count("dialog[open] [data-testid=confirm-accept]").await, 0);
+}
+
 /// Reserves and cancels seats at one node until it is told to stop. Returns the number of reservations and the
 /// failures.
 async fn book(world: &World, node: usize, stop: Arc<AtomicBool>) -> tokio::task::JoinHandle<(usize, Vec<String>)> {
