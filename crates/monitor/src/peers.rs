@@ -142,7 +142,16 @@ pub fn miss_anonymous_nodes(nodes: &[Evidence], reached: &[Option<bool>]) -> Vec
     let unheard = (0..nodes.len()).filter(|node| nodes[*node].may_run_unheard());
     let may_be_majority =
         unheard.filter(|node| faulty.contains(node) || !has_majority).count() >= majority(nodes.len());
-    if are_all_older || may_be_majority {
+
+    // A node that also misses one which speaks for itself says more about its own links than about the others.
+    let speaks = |node: &Evidence| node.is_witness() && node.report().is_some();
+    let is_parted = |node: &Evidence| {
+        node.tests().iter().any(|test| test.passed == Some(false) && nodes.get(test.peer).is_some_and(speaks))
+    };
+    let mut witnesses = nodes.iter().filter(|node| speaks(node)).peekable();
+    let are_all_parted = !has_majority && witnesses.peek().is_some() && witnesses.all(is_parted);
+
+    if are_all_older || may_be_majority || are_all_parted {
         return vec![Some(false); nodes.len()];
     }
 

@@ -443,3 +443,24 @@ fn the_advice_for_a_node_that_is_cut_off_stays_while_its_links_pass_every_other_
         }
     }
 }
+
+/// Regression test: "Start node 0", which ran, while all links were cut during an upgrade.
+#[test]
+fn an_older_node_is_not_down_on_the_word_of_peers_that_miss_each_other_too() {
+    for do_they_miss_each_other in [true, false] {
+        let mut observer = Observer::start();
+        observer.nodes[0].health = HealthReport::default();
+
+        for _ in 0..20 {
+            for (node, other) in [(1, 2), (2, 1)] {
+                let test = |peer, passed| PeerTest { peer, passed: Some(passed), is_own: true, at: observer.now };
+                let tests = vec![test(0, false), test(other, !do_they_miss_each_other)];
+                observer.nodes[node].health.quorum = Some(false);
+                observer.nodes[node].reply =
+                    Reply::Report(PeerReport { quorum: Some(false), size: 3, tests, ..PeerReport::default() });
+            }
+            observer.pass(1);
+        }
+        assert_eq!(observer.status().problem(Key::Absent(0)).is_none(), do_they_miss_each_other);
+    }
+}
