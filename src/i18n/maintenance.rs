@@ -74,9 +74,13 @@ texts! {
         may_be_noticed =
             "Cette page ne peut pas savoir de quels nœuds dépendent les voyageurs de l’une des passerelles\u{a0}: leurs réservations peuvent échouer.",
             "This page cannot tell which nodes the travellers of one gateway depend on, so their bookings may fail.";
+        /// Begins a sentence.
+        has_stood_in: Template<1> =
+            t("Le {0} a servi des voyageurs qu’un autre nœud n’avait pas servis. Si celui-ci n’est pas réparé, les réservations peuvent échouer."),
+            t("{0} has served travellers whom another node had failed. If that one is not repaired, bookings may fail.");
         may_miss_leader: Template<1> =
-            t("Cette page ne peut pas savoir si toutes les passerelles atteignent le {0}, et aucun nœud ne lui transmettrait les réservations\u{a0}: elles peuvent s’arrêter."),
-            t("This page cannot tell whether every gateway reaches {0}, and no node would forward bookings to it, so they may stop.");
+            t("Cette page ne peut pas savoir si toutes les passerelles atteignent le {0}, et certains nœuds ne transmettent pas les réservations\u{a0}: elles peuvent s’arrêter."),
+            t("This page cannot tell whether every gateway reaches {0}, and not every node forwards bookings, so they may stop.");
         cannot_lead_title: Template<1> = t("Le {0} ne peut plus devenir leader"), t("{0} can no longer become the leader");
         none_to_spare =
             "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations peuvent s’interrompre.",

@@ -161,9 +161,14 @@ impl Status {
     }
 
     /// Returns whether a node that travellers can use would forward their bookings to this `leader`.
-    pub fn has_forwarder_to(&self, leader: usize) -> bool {
+    fn has_forwarder_to(&self, leader: usize) -> bool {
         let forwarders = self.nodes_where(|node| node.forwards_writes == Some(true) && !node.is_unusable_somewhere);
-        forwarders.into_iter().any(|node| node != leader && self.usability(node) >= Usability::Usable)
+        forwarders.into_iter().any(|node| node != leader && self.usability(node) == Usability::Fit)
+    }
+
+    /// Returns whether bookings get to any leader through whichever node a gateway reaches.
+    pub fn do_all_forward(&self) -> bool {
+        self.nodes.iter().filter(|node| node.answers()).all(|node| node.forwards_writes == Some(true))
     }
 
     /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.

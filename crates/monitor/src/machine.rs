@@ -393,6 +393,7 @@ impl Monitor {
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
             || are_travellers_confined
+            || diagnosis.is_leader_out_of_reach()
             || self.tracks.only_on_record().next().is_some()
             || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {

@@ -265,10 +265,12 @@ impl ServiceControls {
             move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
         let for_travellers = move || {
             let gateways = self.operator.gateways();
-            if gateways.hides_needs() || gateways.has_unrecorded {
-                maintenance().may_be_noticed
+            if asked.get().is_some_and(|asked| self.operator.status().needs.stand_ins.contains(&asked.index)) {
+                maintenance().has_stood_in.sentence([&name()])
+            } else if gateways.may_have_unknown_needs() {
+                maintenance().may_be_noticed.to_owned()
             } else {
-                maintenance().unnoticed
+                maintenance().unnoticed.to_owned()
             }
         };
         let risk = move || match spare.get() {

@@ -2,7 +2,7 @@
 //! are displayed before the change, and its duration afterwards.
 
 use leptos::prelude::*;
-use monitor::{Obstacle, Remainder};
+use monitor::{Obstacle, Remainder, Status};
 
 use super::elect::{Change, Refusal, elect, offers_election};
 use crate::api_service::endpoints::cluster::NodeAnswer;
@@ -15,6 +15,7 @@ use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
 use crate::operator::Operator;
+use crate::operator::gateways::GatewayTrouble;
 use crate::operator::words::matrix::heading;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
@@ -279,6 +280,15 @@ fn reason(text: &ClusterText, refusal: Refusal) -> String {
     .to_owned()
 }
 
+/// Returns why bookings may not go on once `target` leads, although nothing is known against it.
+fn doubt(target: usize, status: &Status, gateways: &GatewayTrouble) -> Option<String> {
+    if let Some(leader) = status.leading().filter(|leader| status.needs.stand_ins.contains(leader)) {
+        return Some(maintenance().has_stood_in.sentence([&node_name(leader)]));
+    }
+    let may_miss_it = gateways.may_have_unknown_needs() && !status.do_all_forward();
+    may_miss_it.then(|| maintenance().may_miss_leader.fill([&node_name(target)]))
+}
+
 /// Renders the confirmation, which states the cost of the change. It gives way to a refusal while something stands against that.
 fn question(control: LeadershipControl) -> impl IntoView {
     let LeadershipControl { operator, asked, .. } = control;
@@ -295,11 +305,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
         left.map(remainder).into_iter().chain([cluster().relieved_by.sentence([&target()])])
     };
     let doubt = move || {
-        let target = asked.get()?.target;
-        let gateways = operator.gateways();
-        let may_miss_it =
-            (gateways.hides_needs() || gateways.has_unrecorded) && !operator.status().has_forwarder_to(target);
-        let words = may_miss_it.then(|| maintenance().may_miss_leader.fill([&node_name(target)]))?;
+        let words = doubt(asked.get()?.target, &operator.status(), &operator.gateways())?;
         Some(view! { <p data-testid="elect-doubt"><strong>{words}</strong></p> })
     };
     let cost = move || {
@@ -349,6 +355,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
+    use crate::operator::examples::{changed, well};
 
     fn in_english(words: impl Fn() -> String) -> String {
         speaking(Lang::En, words).replace('\u{a0}', " ")
@@ -397,6 +404,19 @@ mod tests {
             let said = in_english(|| remainder(left));
             assert!(said.contains(expected), "{said}");
         }
+    }
+
+    /// Regression test: "None is lost", and bookings stopped at a gateway whose record the page lacked.
+    #[test]
+    fn the_confirmation_warns_if_a_gateway_may_miss_the_next_leader_or_the_present_one_has_stood_in_for_another() {
+        let said = |status: &Status, gateways| in_english(|| doubt(1, status, &gateways).unwrap_or_default());
+        assert_eq!(said(&well(3), GatewayTrouble::default()), "");
+
+        let unread = GatewayTrouble { unread: vec!["b".into()], ..GatewayTrouble::default() };
+        assert!(said(&well(3), unread).contains("whether every gateway reaches node 1"));
+
+        let relied_on = changed(well(3), |status| status.needs.stand_ins = [0].into());
+        assert!(said(&relied_on, GatewayTrouble::default()).starts_with("Node 0 has served travellers"));
     }
 
     #[test]

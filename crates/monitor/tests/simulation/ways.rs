@@ -319,3 +319,10 @@ fn the_leader_of_three_nodes_can_be_replaced_if_it_alone_has_a_problem() {
         assert_eq!(page.status().remainder(slow), Some(Remainder::Majority(0)));
     }
 }
+
+/// Regression test: the only node that forwarded bookings was cut off, and counted as the way to a leader that a gateway missed.
+#[test]
+fn a_node_that_is_cut_off_forwards_no_bookings_to_the_next_leader() {
+    let page = with_two_gateways(&[(1, HiddenFrom(1)), (4, Isolated)], &[4], false);
+    assert_eq!(page.status().can_lead(1), Err(Obstacle::Unusable));
+}
