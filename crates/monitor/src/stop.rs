@@ -9,6 +9,7 @@ use crate::policy::{
     BOOKING_COUNTS_FOR, BOOKING_TAKES, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN, SLOW_FROM,
 };
 use crate::problem::Finding;
+use crate::status::majority;
 use crate::tracks::Tracks;
 use crate::{Contact, Fault, Key, Scope};
 
@@ -86,8 +87,13 @@ impl Stop<'_> {
         let has_majority = diagnosis.has_majority();
         let entrances = || diagnosis.witnesses().filter(|node| self.serves(*node));
         let may_be_in_quorum = |node: usize| diagnosis.is_in_quorum(node) != Some(false);
-        if has_majority && entrances().any(|node| quorum(node).is_none() || diagnosis.is_in_quorum(node) == Some(true))
-        {
+        // During an upgrade, too many may deny a majority for those that do not say to have one.
+        let denying = diagnosis.witnesses().filter(|node| diagnosis.is_member(*node) && quorum(*node) == Some(false));
+        let may_be_untold = diagnosis.size >= majority(diagnosis.size) + denying.count();
+        let has_quorum = |node: usize| {
+            if quorum(node).is_none() { may_be_untold } else { diagnosis.is_in_quorum(node) == Some(true) }
+        };
+        if has_majority && entrances().any(has_quorum) {
             let is_served = entrances().any(|node| may_be_in_quorum(node) && nodes[node].fails_calls() == Some(false));
             return if is_served { Finding::Absent } else { Finding::Unknown };
         }

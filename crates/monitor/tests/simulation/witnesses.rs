@@ -462,5 +462,6 @@ fn an_older_node_is_not_down_on_the_word_of_peers_that_miss_each_other_too() {
             observer.pass(1);
         }
         assert_eq!(observer.status().problem(Key::Absent(0)).is_none(), do_they_miss_each_other);
+        assert!(observer.status().is_stopped());
     }
 }
