@@ -306,7 +306,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
     };
     let doubt = move || {
         let words = doubt(asked.get()?.target, &operator.status(), &operator.gateways())?;
-        Some(view! { <p data-testid="elect-doubt"><strong>{words}</strong></p> })
+        Some(view! { <p class="lever-doubt" data-testid="elect-doubt">{words}</p> })
     };
     let cost = move || {
         let text = cluster();
@@ -318,7 +318,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
         let majority = asked.get().and_then(|transfer| transfer.relieved).into_iter().flat_map(relieved);
         let rest = [text.cost_writes, text.cost_reads, text.cost_undone].map(str::to_owned);
         let line = |words: String| view! { <li>{words}</li> };
-        majority.chain([first]).chain(rest).map(line).collect_view()
+        [first].into_iter().chain(majority).chain(rest).map(line).collect_view()
     };
     let accept = move || {
         if let Some(transfer) = asked.get_untracked() {

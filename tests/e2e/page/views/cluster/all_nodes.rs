@@ -63,9 +63,9 @@ async fn a_transfer_names_its_cost_and_can_be_declined(browser: &Browser, leader
     click(browser, "[data-testid=relieve]:not([aria-disabled])").await;
     let question = [
         &format!("Replace node {leader} as the leader?"),
-        remainder,
-        "Node * becomes the leader: its log is the most up to date.",
         &format!("Node {leader} becomes a follower and keeps its data."),
+        remainder,
+        "Node * becomes the leader: of the nodes that can, it is the most up to date.",
     ];
     shows(browser, "dialog[open] :is(h2, li:nth-child(-n+3))", &question).await;
     let offer =
