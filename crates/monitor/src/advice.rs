@@ -92,7 +92,7 @@ struct Majority {
     can_elect: bool,
     /// Bookings are known to need none of the nodes that have a problem.
     is_dependable: bool,
-    /// Bookings have stopped, and a node is there to confirm it.
+    /// Bookings have stopped, and a node is there to confirm it. One that does not report its majority confirms nothing.
     is_known_lost: bool,
     /// The nodes that fail travellers' reads are named. Those of an older backend never are.
     is_failing_node_named: bool,
@@ -130,7 +130,7 @@ impl Status {
             can_elect: self.can_elect(),
             is_dependable: self.tolerance(&[]).is_some()
                 && self.nodes.iter().all(|node| node.reports_quorum || !node.answers()),
-            is_known_lost: self.is_stopped() && self.answering() > 0,
+            is_known_lost: self.is_stopped() && self.nodes.iter().any(|node| node.answers() && node.reports_quorum),
             is_failing_node_named: self.problems.iter().any(fails_reads)
                 && self.nodes.iter().all(|node| node.reports_quorum),
             may_be_elsewhere: silent.len() + self.unlisted_down() >= self.needed(),

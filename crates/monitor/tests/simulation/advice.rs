@@ -84,6 +84,19 @@ fn a_silent_node_is_not_to_be_restarted_while_it_may_be_a_majority_with_one_that
     assert_eq!(remedies(&page), [(Remedy::Restart, vec![0])]);
 }
 
+/// Regression test: of four nodes, one was dead and one only seemed frozen. Its restart stopped bookings.
+#[test]
+fn a_silent_node_is_not_to_be_restarted_because_of_a_stop_that_no_node_confirms() {
+    for (is_terse, remedy) in [(true, Remedy::Unknown), (false, Remedy::Restart)] {
+        let mut cluster = Cluster::new(4);
+        cluster.is_terse = is_terse;
+        let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
+        page.cluster.defects.extend([(3, Killed), (2, Frozen)]);
+        page.pass(40);
+        assert_eq!(remedies(&page), [(Remedy::Start, vec![3]), (remedy, vec![2])]);
+    }
+}
+
 #[test]
 fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarted() {
     let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
