@@ -163,7 +163,10 @@ impl Status {
     /// Returns whether a node that travellers can use would forward their bookings to this `leader`.
     fn has_forwarder_to(&self, leader: usize) -> bool {
         let forwarders = self.nodes_where(|node| node.forwards_writes == Some(true) && !node.is_unusable_somewhere);
-        forwarders.into_iter().any(|node| node != leader && self.usability(node) == Usability::Fit)
+        // While all bookings fail, the present leader is blamed for none, although it may be the one that fails them.
+        let suspect = self.leading().filter(|_| self.bookings == Bookings::No);
+        let is_fit = |node: usize| Some(node) != suspect && self.usability(node) == Usability::Fit;
+        forwarders.into_iter().any(|node| node != leader && is_fit(node))
     }
 
     /// Returns whether bookings get to any leader through whichever node a gateway reaches.

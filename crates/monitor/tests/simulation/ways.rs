@@ -326,3 +326,10 @@ fn a_node_that_is_cut_off_forwards_no_bookings_to_the_next_leader() {
     let page = with_two_gateways(&[(1, HiddenFrom(1)), (4, Isolated)], &[4], false);
     assert_eq!(page.status().can_lead(1), Err(Obstacle::Unusable));
 }
+
+/// Regression test: the leader that failed all bookings counted as the way to a successor that a gateway missed.
+#[test]
+fn a_leader_under_which_all_bookings_fail_is_no_way_to_the_next_one() {
+    let defects = [(1, HiddenFrom(1)), (0, Requests(Class::Bookings, Effect::Fail, 100))];
+    assert_eq!(with_two_gateways(&defects, &[0], false).status().can_lead(1), Err(Obstacle::Unusable));
+}
