@@ -22,7 +22,8 @@ use crate::status::majority;
 use crate::stop::{Judgement, Stop};
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
-    Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, ReliedOn, Sight, Status,
+    Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Recorded, ReliedOn,
+    Sight, Status,
 };
 
 #[derive(Debug)]
@@ -104,6 +105,10 @@ impl Monitor {
 
     pub(crate) fn evidence(&self) -> &[Evidence] {
         &self.evidence
+    }
+
+    pub(crate) const fn recorded(&self) -> Option<&Recorded> {
+        self.tracks.by_gateways.as_ref()
     }
 
     fn observe(&mut self, observation: Observation, now: Timestamp) {

@@ -50,6 +50,8 @@ pub struct Recorded {
     /// The nodes that the travellers of some gateway cannot count on, or that it does not list.
     pub unusable_somewhere: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
+    /// The nodes that any of them takes for the leader.
+    pub leaders: BTreeSet<usize>,
     pub scope: Scope,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,

@@ -1,6 +1,8 @@
 //! What a page asks, and when. Its driver calls [`Schedule::due`] at every [`TICK`] and after every change, and does what that
 //! returns.
 
+use std::collections::BTreeSet;
+
 use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{
@@ -80,6 +82,8 @@ pub struct Schedule {
     usable: usize,
     /// When a request for a report was last seen to be overdue.
     overdue_at: Option<Timestamp>,
+    /// Whom the gateways took for the leader at the last look.
+    leaders: BTreeSet<usize>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -115,6 +119,7 @@ impl Schedule {
     /// Returns the tasks to begin now. None is returned again before it has [`end`](Self::end)ed.
     pub fn due(&mut self, monitor: &Monitor, demand: Demand, now: Timestamp) -> Vec<Task> {
         self.follow(demand);
+        self.follow_elections(monitor);
         let is_overdue = |job: &Job| job.is_running && now.since(job.began) >= OVERDUE_AFTER;
         if self.jobs.iter().any(|(task, job)| matches!(task, Task::Report(_)) && is_overdue(job)) {
             self.overdue_at = Some(now);
@@ -207,6 +212,17 @@ impl Schedule {
                 }
             }
         }
+    }
+
+    /// An election is no problem, so nothing else would have the nodes asked before the next round.
+    fn follow_elections(&mut self, monitor: &Monitor) {
+        let Some(leaders) = monitor.recorded().map(|recorded| &recorded.leaders) else { return };
+        let status = monitor.status();
+        let is_news = leaders.difference(&self.leaders).any(|leader| status.leading() != Some(*leader));
+        if is_news && status.pace == Pace::Calm && self.demand.every.is_some() {
+            self.wants_round = true;
+        }
+        self.leaders.clone_from(leaders);
     }
 
     /// Returns whether a task is wanted, has never run, or has ended at least this long ago.

@@ -25,6 +25,8 @@ pub struct History {
     pub in_sight: BTreeSet<String>,
     /// The nodes that travellers can count on at every gateway which has any such; `None` if no gateway has.
     pub usable_everywhere: Option<BTreeSet<String>>,
+    /// The nodes that any gateway takes for the leader now.
+    pub leaders: BTreeSet<String>,
     pub relied_on: Vec<Reliance>,
     /// One for each node that travellers need if it is out of service.
     pub stand_ins: Vec<Reliance>,
@@ -108,6 +110,7 @@ impl History {
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             in_sight: failover::sort::collect(witnesses.iter().flat_map(Witness::nodes_in_sight).cloned()),
             usable_everywhere: usable.reduce(|all, own| &all & &own),
+            leaders: failover::sort::collect(witnesses.iter().filter_map(|witness| witness.leader.clone())),
             relied_on,
             stand_ins,
             has_unserved: replicas.iter().any(|replica| replica.has_unserved()),

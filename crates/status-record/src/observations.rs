@@ -64,6 +64,7 @@ impl History {
 
         recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
         recorded.unreported.extend((0..keys.len()).filter(|node| !self.in_sight.contains(&keys[*node])));
+        recorded.leaders.extend((0..keys.len()).filter(|node| self.leaders.contains(&keys[*node])));
         recorded.scope = self.scope(keys);
         if let Some(usable) = self.usable_everywhere.as_ref().filter(|_| recorded.scope != Scope::Other) {
             recorded.unusable_somewhere.extend((0..keys.len()).filter(|node| !usable.contains(&keys[*node])));

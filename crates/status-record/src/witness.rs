@@ -35,6 +35,8 @@ pub(crate) struct Witness {
     pub attentive: Spans,
     /// When it has seen no leader, as far as its record is loaded. It may then have heard only a limiter, or no reports.
     pub leaderless: Spans,
+    /// The node that leads now, as far as it knows.
+    pub leader: Option<String>,
     /// Its entries of [`Kind::Unreported`].
     pub unreported: Vec<Incident>,
     /// When it has run without being able to check the nodes.
@@ -86,6 +88,8 @@ impl Witness {
         let attentive_now = times(&|run| has_looked(run) && run.is_open()).without(&unchecked);
         let short_runs = times(&|run| !has_looked(run));
         let led: Spans = others.iter().filter(|one| one.kind == Kind::Leader).map(Incident::span).collect();
+        let reign = others.iter().find(|one| one.kind == Kind::Leader && one.is_open());
+        let leader = reign.and_then(|reign| reign.subject.first()).cloned();
         let unreported = others.iter().filter(|one| one.kind == Kind::Unreported).cloned().collect();
 
         let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
@@ -111,6 +115,7 @@ impl Witness {
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
             attentive,
             leaderless: led.gaps(horizon.unwrap_or(0)..OPEN),
+            leader,
             unreported,
             unchecked,
             attentive_now,

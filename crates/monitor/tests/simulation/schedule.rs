@@ -57,6 +57,18 @@ fn a_page_with_a_long_interval_looks_for_what_the_gateways_have_found_and_then_c
     }
 }
 
+/// Regression test: with a refresh of 3 min, the badge "leader" stayed with a follower for that long.
+#[test]
+fn a_page_with_a_long_interval_asks_once_when_the_gateways_have_another_leader() {
+    let mut page = settled(3, |demand| demand.every = Some(600 * SECOND));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.pass(30);
+    page.cluster.elect(2);
+
+    assert_eq!(counts(&mut page, 15, [Task::Report(0)]), [1]);
+    assert_eq!(page.status().leading(), Some(2));
+}
+
 /// Regression test: `/cluster` went on checking the nodes.
 #[test]
 fn no_page_asks_while_the_refresh_is_off_until_the_operator_refreshes() {
