@@ -1,6 +1,7 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -11,8 +12,9 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use super::alert_rules::AlertRules;
-use super::browser_ms;
+use super::drills::is_simulated;
 use super::words::incident::alert_text;
+use super::{Operator, browser_ms};
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
 use crate::browser::lock::Lock;
@@ -145,17 +147,22 @@ impl Alerts {
 
     /// Sends a notification if a problem has begun or ended. Of several tabs, the one that `watches` does. The `notifier` exists
     /// while alerts are on.
-    pub(super) fn send(self, api: ApiService, notifier: &mut Option<Notifier>, status: &Status, watches: bool) {
+    pub(super) fn send(self, operator: Operator, notifier: &mut Option<Notifier>, status: &Status, watches: bool) {
         if !self.on.get() {
             *notifier = None;
             return;
         }
 
+        let api = operator.api;
+        let mut real = Cow::Borrowed(status);
+        if api.has_effects_of_drills() {
+            let ids = operator.ids();
+            real.to_mut().problems.retain(|problem| !is_simulated(api, problem, status, &ids));
+        }
+
         let notifier = notifier.get_or_insert_with(|| Notifier::new(pending_for(api), api.now()));
         let rules = self.rules.get();
-        // A failure that a drill simulates is no reason for an alert. A real one is reported afterwards.
-        let is_quiet = rules.is_quiet(minute_of_day()) || api.has_effects_of_drills();
-        let alert = notifier.poll(status, rules.grace(), is_quiet, api.now());
+        let alert = notifier.poll(&real, rules.grace(), rules.is_quiet(minute_of_day()), api.now());
         if !watches {
             return;
         }

@@ -199,7 +199,7 @@ impl Driver {
         }
 
         if let Some((alerts, watches)) = self.alerts {
-            alerts.send(api, notifier, monitor.status(), watches.get());
+            alerts.send(self.operator, notifier, monitor.status(), watches.get());
         }
 
         let (lost, blocked) = (api.client().unreachable_gateways(), topology::blocked_gateways());

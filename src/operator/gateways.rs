@@ -61,11 +61,6 @@ impl GatewayTrouble {
         [&self.unread, &self.lost, &self.blocked, &self.with_other_nodes].iter().any(|origins| !origins.is_empty())
     }
 
-    /// Returns whether a gateway hides its needs, or keeps no record of them.
-    pub fn may_have_unknown_needs(&self) -> bool {
-        self.hides_needs() || self.has_unrecorded
-    }
-
     /// Returns it without the gateways that `reach` a node by their own records.
     pub fn with_reach(self, reach: &BTreeMap<String, bool>) -> Self {
         let mut without_nodes = self.reported_without_nodes.clone();

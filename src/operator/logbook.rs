@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
-use monitor::{Key, Problem, Status};
+use monitor::Status;
 use status_record::{Incident, Kind, Moment, Period, Recorder, Requests};
 
+use super::drills::is_simulated;
 use super::gateways::Losses;
 use super::storage::{SHORTEST_GAP_MS, is_episode, unwatched_time};
 use super::{Operator, browser_ms};
@@ -16,8 +17,6 @@ use crate::api_service::failover::{Entry, JournalEvent};
 const MOST_OPEN: usize = 16;
 /// For this time a request waits to be counted for an incident. Requests move before the failure of their node is confirmed.
 const COUNTED_WITHIN: Duration = Duration::from_secs(10);
-/// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
-const DRILL_LINGERS: Duration = Duration::from_secs(5);
 
 /// The calendar clock has been set back if it has lost this much on the steady one at once.
 const SET_BACK_FROM_MS: i64 = 2_000;
@@ -86,7 +85,7 @@ impl Recording {
             keys: &ids,
             conditions,
             is_undecided: &is_undecided,
-            is_simulated: &|problem| is_simulated(api, problem, &ids),
+            is_simulated: &|problem| is_simulated(api, problem, status, &ids),
             attempts: None,
             reads: None,
             now: api.now(),
@@ -285,15 +284,6 @@ fn count<'a>(all: &'a mut [Incident], from: Option<&str>, waited: Duration) -> O
     *(if from.is_some() { moved } else { failed }) += 1;
     *longest_ms = (*longest_ms).max(Some(waited.as_millis() as u64));
     Some(incident)
-}
-
-/// Returns whether a problem is the effect of a drill, which is no incident. One that outlasts those effects is real.
-fn is_simulated(api: ApiService, problem: &Problem, ids: &[String]) -> bool {
-    let began_in_drill = |node: &usize| {
-        let drill = api.client().last_drill(&ids[*node]);
-        drill.is_some_and(|(drill, _)| (drill.began..=drill.until + DRILL_LINGERS).contains(&problem.since))
-    };
-    api.has_effects_of_drills() && (problem.key == Key::Stopped || problem.key.nodes().iter().any(began_in_drill))
 }
 
 #[cfg(test)]

@@ -17,12 +17,14 @@
 //! | [`logbook`], [`storage`] | this browser's incidents, and how tabs store and share them |
 //! | [`interval`] | "every 10 s" and "off" |
 //! | [`alerts`], [`alert_rules`] | notifications |
+//! | [`drills`] | which problems this tab only simulates |
 //! | [`matrix`], [`finding`] | what `/cluster` draws and says |
 //! | [`severity`], [`clock`], [`words`] | how grave it is, since when, and in which words |
 
 pub mod alert_rules;
 pub mod alerts;
 pub mod clock;
+mod drills;
 mod driver;
 pub mod examples;
 pub mod finding;
@@ -264,6 +266,16 @@ impl Operator {
 
     pub fn gateways(self) -> impl Deref<Target = GatewayTrouble> {
         self.gateways.read()
+    }
+
+    /// Returns whether this page has yet to hear, or cannot hear, which nodes the travellers of some gateway need.
+    pub fn are_needs_hidden(self) -> bool {
+        !self.sources.read().are_asked || self.gateways.read().hides_needs()
+    }
+
+    /// Returns whether that is so, or a gateway keeps no record of them.
+    pub fn may_have_unknown_needs(self) -> bool {
+        self.are_needs_hidden() || self.gateways.read().has_unrecorded
     }
 
     /// Returns what the nodes say about each other. It is empty unless the focus is on the reports.

@@ -99,7 +99,7 @@ impl ServiceControls {
             is_last_way_to_leader: self.operator.status().last_ways_to_leader().contains(&index),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             is_majority_untold: self.operator.status().is_majority_untold(Some(index)),
-            are_needs_hidden: self.operator.gateways().hides_needs() || !self.operator.sources().are_asked,
+            are_needs_hidden: self.operator.are_needs_hidden(),
             are_needs_unrecorded: self.operator.gateways().has_unrecorded,
             answers: node.contact != Contact::Lost,
             is_silent: node.is_silent(),
@@ -264,10 +264,9 @@ impl ServiceControls {
         let is_majority_untold =
             move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
         let for_travellers = move || {
-            let gateways = self.operator.gateways();
             if asked.get().is_some_and(|asked| self.operator.status().needs.stand_ins.contains(&asked.index)) {
                 maintenance().has_stood_in.sentence([&name()])
-            } else if gateways.may_have_unknown_needs() {
+            } else if self.operator.may_have_unknown_needs() {
                 maintenance().may_be_noticed.to_owned()
             } else {
                 maintenance().unnoticed.to_owned()

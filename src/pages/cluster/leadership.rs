@@ -15,7 +15,6 @@ use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
 use crate::operator::Operator;
-use crate::operator::gateways::GatewayTrouble;
 use crate::operator::words::matrix::heading;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
@@ -281,11 +280,11 @@ fn reason(text: &ClusterText, refusal: Refusal) -> String {
 }
 
 /// Returns why bookings may not go on once `target` leads, although nothing is known against it.
-fn doubt(target: usize, status: &Status, gateways: &GatewayTrouble) -> Option<String> {
+fn doubt(target: usize, status: &Status, may_have_unknown_needs: bool) -> Option<String> {
     if let Some(leader) = status.leading().filter(|leader| status.needs.stand_ins.contains(leader)) {
         return Some(maintenance().has_stood_in.sentence([&node_name(leader)]));
     }
-    let may_miss_it = gateways.may_have_unknown_needs() && !status.do_all_forward();
+    let may_miss_it = may_have_unknown_needs && !status.do_all_forward();
     may_miss_it.then(|| maintenance().may_miss_leader.fill([&node_name(target)]))
 }
 
@@ -305,7 +304,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
         left.map(remainder).into_iter().chain([cluster().relieved_by.sentence([&target()])])
     };
     let doubt = move || {
-        let words = doubt(asked.get()?.target, &operator.status(), &operator.gateways())?;
+        let words = doubt(asked.get()?.target, &operator.status(), operator.may_have_unknown_needs())?;
         Some(view! { <p class="lever-doubt" data-testid="elect-doubt">{words}</p> })
     };
     let cost = move || {
@@ -409,14 +408,12 @@ mod tests {
     /// Regression test: "None is lost", and bookings stopped at a gateway whose record the page lacked.
     #[test]
     fn the_confirmation_warns_if_a_gateway_may_miss_the_next_leader_or_the_present_one_has_stood_in_for_another() {
-        let said = |status: &Status, gateways| in_english(|| doubt(1, status, &gateways).unwrap_or_default());
-        assert_eq!(said(&well(3), GatewayTrouble::default()), "");
-
-        let unread = GatewayTrouble { unread: vec!["b".into()], ..GatewayTrouble::default() };
-        assert!(said(&well(3), unread).contains("whether every gateway reaches node 1"));
+        let said = |status: &Status, lacks_record| in_english(|| doubt(1, status, lacks_record).unwrap_or_default());
+        assert_eq!(said(&well(3), false), "");
+        assert!(said(&well(3), true).contains("whether every gateway reaches node 1"));
 
         let relied_on = changed(well(3), |status| status.needs.stand_ins = [0].into());
-        assert!(said(&relied_on, GatewayTrouble::default()).starts_with("Node 0 has served travellers"));
+        assert!(said(&relied_on, false).starts_with("Node 0 has served travellers"));
     }
 
     #[test]

@@ -1,0 +1,65 @@
+//! Which problems are only the effect of a drill in this tab. Those are no incidents, and raise no alert.
+
+use monitor::{Key, Problem, Status};
+
+use crate::api_service::ApiService;
+use crate::api_service::failover::Duration;
+
+/// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
+const DRILL_LINGERS: Duration = Duration::from_secs(5);
+
+/// Returns whether a problem is the effect of a drill. One that outlasts those effects is real. The nodes have these `ids`.
+pub(super) fn is_simulated(api: ApiService, problem: &Problem, status: &Status, ids: &[String]) -> bool {
+    if !api.has_effects_of_drills() {
+        return false;
+    }
+
+    let began_in_drill = |id: &String| {
+        let drill = api.client().last_drill(id);
+        drill.is_some_and(|(drill, _)| (drill.began..=drill.until + DRILL_LINGERS).contains(&problem.since))
+    };
+    if problem.key == Key::Stopped {
+        // A drill silences nodes, but makes none say that it has no majority.
+        return ids.iter().any(began_in_drill) && status.nodes.iter().all(|node| !node.lacks_majority);
+    }
+    problem.key.nodes().into_iter().filter_map(|node| ids.get(node)).any(began_in_drill)
+}
+
+#[cfg(test)]
+mod tests {
+    use monitor::Fault;
+
+    use super::*;
+    use crate::api_service::DrillKind;
+    use crate::api_service::scripted::{Stage, base};
+    use crate::operator::examples::{changed, problem, well};
+
+    /// Returns whether a problem is taken for simulated that begins so many seconds into a drill of node 0, which lasts for ten.
+    fn is_taken_for_simulated(key: Key, second: u64, status: &Status) -> bool {
+        let mut stage = Stage::reporting(&[r#"{"status":"UP"}"#; 3]);
+        stage.api.client().begin_drill(0, DrillKind::Dead, Duration::from_secs(10)).expect("a drill");
+        stage.advance(second * 1_000);
+
+        let problem = Problem { since: stage.api.now(), ..problem(key, Fault::Stopped) };
+        is_simulated(stage.api, &problem, status, &[0, 1, 2].map(base))
+    }
+
+    #[test]
+    fn a_drill_explains_the_problems_of_its_own_node_that_begin_in_it() {
+        let cases = [(Key::Absent(0), 2), (Key::Absent(1), 2), (Key::FailingBookings, 2), (Key::Absent(0), 20)];
+        assert_eq!(
+            cases.map(|(key, second)| is_taken_for_simulated(key, second, &well(3))),
+            [true, false, false, false]
+        );
+    }
+
+    /// Regression test: for 45 s after a drill, no stop was listed or told.
+    #[test]
+    fn a_stop_is_real_if_it_begins_after_the_drill_or_a_node_says_that_it_has_no_majority() {
+        assert!(is_taken_for_simulated(Key::Stopped, 2, &well(3)));
+        assert!(!is_taken_for_simulated(Key::Stopped, 20, &well(3)));
+
+        let alone = changed(well(3), |status| status.nodes[1].lacks_majority = true);
+        assert!(!is_taken_for_simulated(Key::Stopped, 2, &alone));
+    }
+}
