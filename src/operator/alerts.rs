@@ -1,7 +1,6 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
-use std::borrow::Cow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -12,7 +11,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use super::alert_rules::AlertRules;
-use super::drills::is_simulated;
+use super::drills::without_simulated;
 use super::words::incident::alert_text;
 use super::{Operator, browser_ms};
 use crate::api_service::ApiService;
@@ -154,15 +153,12 @@ impl Alerts {
         }
 
         let api = operator.api;
-        let mut real = Cow::Borrowed(status);
-        if api.has_effects_of_drills() {
-            let ids = operator.ids();
-            real.to_mut().problems.retain(|problem| !is_simulated(api, problem, status, &ids));
-        }
+        let real = api.has_effects_of_drills().then(|| without_simulated(api, status, &operator.ids()));
+        let status = real.as_ref().unwrap_or(status);
 
         let notifier = notifier.get_or_insert_with(|| Notifier::new(pending_for(api), api.now()));
         let rules = self.rules.get();
-        let alert = notifier.poll(&real, rules.grace(), rules.is_quiet(minute_of_day()), api.now());
+        let alert = notifier.poll(status, rules.grace(), rules.is_quiet(minute_of_day()), api.now());
         if !watches {
             return;
         }

@@ -25,21 +25,34 @@ pub(super) fn is_simulated(api: ApiService, problem: &Problem, status: &Status, 
     problem.key.nodes().into_iter().filter_map(|node| ids.get(node)).any(began_in_drill)
 }
 
+/// Returns the status without the simulated problems, and without the advice that is only for them.
+pub(super) fn without_simulated(api: ApiService, status: &Status, ids: &[String]) -> Status {
+    let is_real = |problem: &Problem| !is_simulated(api, problem, status, ids);
+    let mut real = status.clone();
+    real.problems.retain(is_real);
+    real.advice.retain(|advice| advice.problems.is_empty() || advice.problems.iter().any(is_real));
+    real
+}
+
 #[cfg(test)]
 mod tests {
-    use monitor::Fault;
+    use monitor::{Fault, Remedy};
 
     use super::*;
     use crate::api_service::DrillKind;
     use crate::api_service::scripted::{Stage, base};
-    use crate::operator::examples::{changed, problem, well};
+    use crate::operator::examples::{changed, problem, well, with_problems};
 
-    /// Returns whether a problem is taken for simulated that begins so many seconds into a drill of node 0, which lasts for ten.
-    fn is_taken_for_simulated(key: Key, second: u64, status: &Status) -> bool {
+    /// Returns three nodes, so many seconds after the beginning of a drill of node 0, which lasts for ten.
+    fn drilled(second: u64) -> Stage {
         let mut stage = Stage::reporting(&[r#"{"status":"UP"}"#; 3]);
         stage.api.client().begin_drill(0, DrillKind::Dead, Duration::from_secs(10)).expect("a drill");
         stage.advance(second * 1_000);
+        stage
+    }
 
+    fn is_taken_for_simulated(key: Key, second: u64, status: &Status) -> bool {
+        let stage = drilled(second);
         let problem = Problem { since: stage.api.now(), ..problem(key, Fault::Stopped) };
         is_simulated(stage.api, &problem, status, &[0, 1, 2].map(base))
     }
@@ -51,6 +64,17 @@ mod tests {
             cases.map(|(key, second)| is_taken_for_simulated(key, second, &well(3))),
             [true, false, false, false]
         );
+    }
+
+    #[test]
+    fn only_the_real_problem_and_its_remedy_remain_for_an_alert() {
+        let stage = drilled(2);
+        let mut status = with_problems(&[0, 1].map(|node| (Key::Absent(node), Fault::Down(None), Remedy::Start)));
+        let advised = status.advice.iter_mut().flat_map(|advice| &mut advice.problems);
+        status.problems.iter_mut().chain(advised).for_each(|problem| problem.since = stage.api.now());
+
+        let real = without_simulated(stage.api, &status, &[0, 1, 2].map(base));
+        assert_eq!((&real.problems[..], &real.advice[..]), (&status.problems[1..], &status.advice[1..]));
     }
 
     /// Regression test: for 45 s after a drill, no stop was listed or told.
