@@ -292,9 +292,11 @@ fn doubt(target: usize, status: &Status, may_have_unknown_needs: bool) -> Option
 fn question(control: LeadershipControl) -> impl IntoView {
     let LeadershipControl { operator, asked, .. } = control;
     let target = move || asked.get().map(|transfer| node_name(transfer.target)).unwrap_or_default();
+    // Another node may have taken over while the dialog is open.
+    let still_leading = move || asked.get()?.relieved.filter(|node| operator.status().leading() == Some(*node));
     let title = move || {
         let text = cluster();
-        match asked.get().and_then(|transfer| transfer.relieved) {
+        match still_leading() {
             Some(relieved) => text.relieve_title.fill([&node_name(relieved)]),
             None => text.dialog_title.fill([&target()]),
         }
@@ -314,7 +316,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
             Some(leader) => text.cost_leader.sentence([&node_name(leader)]),
             None => text.cost_nobody.to_owned(),
         };
-        let majority = asked.get().and_then(|transfer| transfer.relieved).into_iter().flat_map(relieved);
+        let majority = still_leading().into_iter().flat_map(relieved);
         let rest = [text.cost_writes, text.cost_reads, text.cost_undone].map(str::to_owned);
         let line = |words: String| view! { <li>{words}</li> };
         [first].into_iter().chain(majority).chain(rest).map(line).collect_view()
