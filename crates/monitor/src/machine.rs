@@ -129,6 +129,13 @@ impl Monitor {
                     evidence.learn(facts);
                 }
             }
+            Observation::Drill(node) => {
+                let known = self.evidence.get_mut(node).zip(self.tracks.nodes.get_mut(node));
+                if let Some((evidence, tracks)) = known.filter(|(_, tracks)| tracks.unstable.recorded().is_none()) {
+                    evidence.forget_relapses();
+                    tracks.forget_relapses();
+                }
+            }
             Observation::Asked { node, took, reply } => {
                 let any_has_served = self.evidence.iter().any(Evidence::has_ever_served);
                 if let Some(evidence) = self.evidence.get_mut(node) {

@@ -25,6 +25,8 @@ pub enum Observation {
     Read(bool),
     /// Whether the gateways may mean different machines by the same name.
     NamesDisputed(bool),
+    /// A page simulates the failure of this node now. That does not count towards its being unstable.
+    Drill(usize),
     Sight(Sight),
     /// Whether a page is visible. It holds until the next such observation.
     Visible(bool),
@@ -396,6 +398,11 @@ pub(crate) const fn finds_no_process(failure: Option<FailureReason>) -> bool {
 /// Returns whether a check was not let through, which says nothing about whether its node runs.
 pub(crate) const fn is_forbidden(failure: Option<FailureReason>) -> bool {
     matches!(failure, Some(FailureReason::Status(401 | 403)))
+}
+
+/// Returns whether a node has neither answered nor refused. A proxy that has given up on it says 503 in either case.
+pub(crate) const fn is_silence(failure: Option<FailureReason>) -> bool {
+    matches!(failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
 }
 
 fn is_avoided_for_calls(node: &NodeSnapshot) -> bool {

@@ -140,8 +140,10 @@ pub fn miss_anonymous_nodes(nodes: &[Evidence], reached: &[Option<bool>]) -> Vec
     // The nodes that say nothing about themselves may have gone on without the one that misses them, or with it.
     let has_majority = (0..nodes.len()).any(|node| nodes[node].is_witness() && quorum(node) == Some(true));
     let unheard = (0..nodes.len()).filter(|node| nodes[*node].may_run_unheard());
-    let may_be_majority =
-        unheard.filter(|node| faulty.contains(node) || !has_majority).count() >= majority(nodes.len());
+    let unheard = unheard.filter(|node| faulty.contains(node) || !has_majority).count();
+    // So may one that is silent and still votes.
+    let may_vote = |node: &usize| !has_majority && faulty.contains(node) && nodes[*node].may_vote_in_silence();
+    let may_be_majority = unheard + (0..nodes.len()).filter(may_vote).count() >= majority(nodes.len());
 
     // A node that also misses one which speaks for itself says more about its own links than about the others.
     let speaks = |node: &Evidence| node.is_witness() && node.report().is_some();

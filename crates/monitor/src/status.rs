@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use failover::{FailureReason, Maintenance, Timestamp};
 
+use crate::observation::is_silence;
 use crate::policy::TRAILING_ENTRIES;
 use crate::{
     Advice, Elsewhere, Fault, Key, Member, Needs, Network, Pace, Problem, ReliedOn, Sight, Subject, TwoLeaders,
@@ -137,9 +138,9 @@ impl NodeStatus {
         self.contact == Contact::Lost && !self.runs
     }
 
-    /// Returns whether the node neither answers nor refuses, as if it were frozen. A proxy that has given up on it says 503 in either case.
+    /// Returns whether the node neither answers nor refuses, as if it were frozen.
     pub fn is_silent(&self) -> bool {
-        matches!(self.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
+        is_silence(self.failure)
     }
 
     pub fn is_out_of_service(&self) -> bool {

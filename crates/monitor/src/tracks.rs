@@ -132,7 +132,7 @@ impl Tracks {
 
         // A maintenance may have repaired it. One that was unstable has to show that.
         if evidence.is_planned() && tracks.unstable.recorded().is_none() {
-            tracks.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
+            tracks.forget_relapses();
         }
 
         let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
@@ -376,6 +376,10 @@ impl NodeTracks {
         let Self { absent, cut_off, failing_calls, lagging, slow, misconfigured, unstable: _ } = self;
         let all = [absent, cut_off, failing_calls, lagging, slow, misconfigured].map(|track| track.relapses);
         all.into_iter().fold(Relapses::NONE, Relapses::or_more_frequent)
+    }
+
+    pub fn forget_relapses(&mut self) {
+        self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
     }
 
     /// Expects its problems to return, because it is not known which has made it unstable. A lag is left out: behind a

@@ -2,6 +2,7 @@
 
 use super::Evidence;
 use crate::Contact;
+use crate::observation::is_silence;
 
 impl Evidence {
     /// Takes whether its peers miss it; `None` if they do not say. That counts while the node does not speak for itself.
@@ -12,6 +13,11 @@ impl Evidence {
     /// Returns whether it has said nothing about itself, and has not failed a request.
     pub fn may_run_unheard(&self) -> bool {
         self.facts.is_none_or(|facts| facts.check.is_none()) || (self.is_anonymous() && !self.was_unserved())
+    }
+
+    /// Returns whether it is not heard only because requests to it hang.
+    pub fn may_vote_in_silence(&self) -> bool {
+        !self.may_run_unheard() && self.facts.is_some_and(|facts| !facts.has_passed()) && is_silence(self.failure())
     }
 
     /// Returns whether something answers, and nothing shows that it is the node. It may be a limiter, a proxy that answers health

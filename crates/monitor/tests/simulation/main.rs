@@ -27,6 +27,7 @@ mod schedule;
 mod stand_ins;
 mod story;
 mod trial;
+mod upgrades;
 mod visitors;
 mod ways;
 mod witnesses;

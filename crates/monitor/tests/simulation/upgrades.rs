@@ -1,0 +1,27 @@
+//! A cluster in the middle of an upgrade, in which only some nodes speak for themselves.
+
+use failover::{FailureReason, HealthReport};
+use monitor::{Key, PeerReport, PeerTest, Reply};
+
+use crate::observer::{Observer, REFUSED};
+
+/// Regression test: "Bookings have stopped. Start node 0", which led a majority with a node whose proxy hung.
+#[test]
+fn an_older_node_is_not_down_while_it_may_be_a_majority_with_a_silent_one() {
+    for (failure, is_down) in [(Some(FailureReason::TimedOut), false), (REFUSED, true)] {
+        let mut observer = Observer::start();
+        observer.nodes[0].health = HealthReport::default();
+        observer.nodes[1].failure = failure;
+        observer.nodes[2].health.quorum = Some(false);
+
+        for _ in 0..20 {
+            let tests =
+                [0, 1].map(|peer| PeerTest { peer, passed: Some(false), is_own: true, at: observer.now }).into();
+            observer.nodes[2].reply =
+                Reply::Report(PeerReport { quorum: Some(false), size: 3, tests, ..PeerReport::default() });
+            observer.pass(1);
+        }
+        let status = observer.status();
+        assert_eq!((status.problem(Key::Absent(0)).is_some(), status.is_stopped()), (is_down, is_down));
+    }
+}
