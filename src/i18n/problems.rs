@@ -171,6 +171,9 @@ texts! {
         misconfigured: Template<1> = t("Mauvais nœud à l’adresse indiquée\u{a0}: {0}"), t("Wrong node at the listed address: {0}");
         /// Value: one of the sentences above.
         resolved: Template<1> = t("Résolu\u{a0}: {0}."), t("Resolved: {0}.");
+        distorted_by_drill =
+            "Un exercice de panne fausse cet onglet\u{a0}: ouvrez la vue d’ensemble dans un autre pour savoir quoi faire.",
+            "A failure drill distorts this tab, so open the overview in another one to see what to do.";
         site_is_back = "Le site est de nouveau joignable.", "The site can be reached again.";
         unwatched = "Sans surveillance", "Not watched";
         partly_watched = "en partie sans surveillance", "partly not watched";

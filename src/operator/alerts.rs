@@ -12,7 +12,7 @@ use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use super::alert_rules::AlertRules;
 use super::drills::without_simulated;
-use super::words::incident::alert_text;
+use super::words::incident::{alert_text, alert_text_in_drill};
 use super::{Operator, browser_ms};
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
@@ -153,7 +153,8 @@ impl Alerts {
         }
 
         let api = operator.api;
-        let real = api.has_effects_of_drills().then(|| without_simulated(api, status, &operator.ids()));
+        let real = api.has_effects_of_drills().then(|| without_simulated(api, status, &operator.ids())).flatten();
+        let words = if real.is_some() { alert_text_in_drill } else { alert_text };
         let status = real.as_ref().unwrap_or(status);
 
         let notifier = notifier.get_or_insert_with(|| Notifier::new(pending_for(api), api.now()));
@@ -164,7 +165,7 @@ impl Alerts {
         }
 
         keep_pending(api, notifier.is_pending(api.now()));
-        if let Some(text) = alert.map(|alert| alert_text(&alert, status)) {
+        if let Some(text) = alert.map(|alert| words(&alert, status)) {
             spawn_local(async move {
                 // The permission may have been revoked meanwhile. Then no notification is wanted.
                 let _ = notify(&text).await;

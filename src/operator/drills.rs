@@ -1,9 +1,10 @@
 //! Which problems are only the effect of a drill in this tab. Those are no incidents, and raise no alert.
 
-use monitor::{Key, Problem, Status};
+use monitor::{Key, Observation, Problem, Status};
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
+use crate::store::cluster::ClusterStore;
 
 /// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
 const DRILL_LINGERS: Duration = Duration::from_secs(5);
@@ -25,13 +26,21 @@ pub(super) fn is_simulated(api: ApiService, problem: &Problem, status: &Status, 
     problem.key.nodes().into_iter().filter_map(|node| ids.get(node)).any(began_in_drill)
 }
 
-/// Returns the status without the simulated problems, and without the advice that is only for them.
-pub(super) fn without_simulated(api: ApiService, status: &Status, ids: &[String]) -> Status {
+/// Returns the status without the simulated problems; `None` if it has none. All else in it may still follow from them.
+pub(super) fn without_simulated(api: ApiService, status: &Status, ids: &[String]) -> Option<Status> {
     let is_real = |problem: &Problem| !is_simulated(api, problem, status, ids);
+    if status.problems.iter().all(is_real) {
+        return None;
+    }
+
     let mut real = status.clone();
     real.problems.retain(is_real);
-    real.advice.retain(|advice| advice.problems.is_empty() || advice.problems.iter().any(is_real));
-    real
+    Some(real)
+}
+
+/// Returns what the monitor has to know about the drills that are running.
+pub(super) fn observations(api: ApiService, cluster: ClusterStore) -> Vec<Observation> {
+    api.client().drills().iter().filter_map(|drill| cluster.index_of(&drill.url)).map(Observation::Drill).collect()
 }
 
 #[cfg(test)]
@@ -67,14 +76,14 @@ mod tests {
     }
 
     #[test]
-    fn only_the_real_problem_and_its_remedy_remain_for_an_alert() {
-        let stage = drilled(2);
+    fn only_the_real_problem_remains_for_an_alert() {
+        let (stage, ids) = (drilled(2), [0, 1, 2].map(base));
         let mut status = with_problems(&[0, 1].map(|node| (Key::Absent(node), Fault::Down(None), Remedy::Start)));
-        let advised = status.advice.iter_mut().flat_map(|advice| &mut advice.problems);
-        status.problems.iter_mut().chain(advised).for_each(|problem| problem.since = stage.api.now());
+        status.problems.iter_mut().for_each(|problem| problem.since = stage.api.now());
 
-        let real = without_simulated(stage.api, &status, &[0, 1, 2].map(base));
-        assert_eq!((&real.problems[..], &real.advice[..]), (&status.problems[1..], &status.advice[1..]));
+        let real = without_simulated(stage.api, &status, &ids).expect("a simulated problem");
+        assert_eq!(real.problems, status.problems[1..]);
+        assert_eq!(without_simulated(stage.api, &real, &ids), None);
     }
 
     /// Regression test: for 45 s after a drill, no stop was listed or told.

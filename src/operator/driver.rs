@@ -13,7 +13,7 @@ use super::logbook::{self, Recording};
 use super::matrix::OpinionMatrix;
 use super::records::{Records, Sources};
 use super::storage::Storage;
-use super::{Operator, Round, browser_ms, reports};
+use super::{Operator, Round, browser_ms, drills, reports};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::maintenance::Absences;
 use crate::config::topology;
@@ -189,10 +189,11 @@ impl Driver {
 
     /// Tells the monitor what was observed, and passes on what it concludes.
     fn tell(self, observations: Vec<Observation>) {
-        let Operator { api, .. } = self.operator;
+        let Operator { api, cluster, .. } = self.operator;
         let mut state = self.state.write_value();
         let State { monitor, notifier, .. } = &mut *state;
 
+        let observations = observations.into_iter().chain(drills::observations(api, cluster));
         monitor.handle([Observation::Calendar(browser_ms(api))].into_iter().chain(observations), api.now());
         if *self.operator.status.read() != *monitor.status() {
             self.operator.status.set(monitor.status().clone());

@@ -77,6 +77,28 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
         return evidence().site_unreachable.to_owned();
     }
 
+    let mut sentences = news(alert, status);
+    sentences.extend(name_problems(&remaining_problems(alert, status)));
+    sentences.push(tally(status));
+
+    // Any of the known problems may be the one that has to be mended for bookings to resume.
+    let has_stopped = alert.began.iter().any(|problem| problem.key.is_of_bookings());
+    let is_new = |problem: &Problem| alert.began.iter().any(|new| new.key == problem.key);
+    let is_news = |advice: &&Advice| has_stopped || advice.problems.iter().any(is_new);
+    sentences.extend(shown(status).iter().filter(is_news).map(|advice| remedy(advice, status)));
+
+    let words = sentences.join(" ");
+    let have_resumed = alert.ended.iter().any(|problem| problem.key.is_of_bookings()) && !alert.was_way_at_fault;
+    if have_resumed { words } else { after_bookings(status, &words) }
+}
+
+/// Returns the words of an alert while this tab simulates a failure, so that it cannot tell whether people can book, nor what to do.
+pub(crate) fn alert_text_in_drill(alert: &Alert, status: &Status) -> String {
+    format!("{} {}", news(alert, status).join(" "), problems().distorted_by_drill)
+}
+
+/// Returns a sentence for each problem that has begun or ended.
+fn news(alert: &Alert, status: &Status) -> Vec<String> {
     let mut sentences = name_problems(&alert.began);
     let has_stop_ended = alert.ended.iter().any(|problem| problem.key == Key::Stopped) && !alert.was_way_at_fault;
     for problem in &alert.ended {
@@ -93,18 +115,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
             fault => resolved(matter(Kind::of(fault), false, &with_article(&nodes), nodes.len())),
         });
     }
-    sentences.extend(name_problems(&remaining_problems(alert, status)));
-    sentences.push(tally(status));
-
-    // Any of the known problems may be the one that has to be mended for bookings to resume.
-    let has_stopped = alert.began.iter().any(|problem| problem.key.is_of_bookings());
-    let is_new = |problem: &Problem| alert.began.iter().any(|new| new.key == problem.key);
-    let is_news = |advice: &&Advice| has_stopped || advice.problems.iter().any(is_new);
-    sentences.extend(shown(status).iter().filter(is_news).map(|advice| remedy(advice, status)));
-
-    let news = sentences.join(" ");
-    let have_resumed = alert.ended.iter().any(|problem| problem.key.is_of_bookings()) && !alert.was_way_at_fault;
-    if have_resumed { news } else { after_bookings(status, &news) }
+    sentences
 }
 
 /// Returns the other problems of the nodes that get an all-clear, which would otherwise seem well.
@@ -136,6 +147,16 @@ mod tests {
         let text = told(&status.problems[..1], &[], &status);
         let advice = "Check that the nodes are running, then their logs and the network to them.";
         assert_eq!(text, format!("The service cannot be reached. 0 of 3 nodes can be reached. {advice}"));
+    }
+
+    /// Regression test: "Bookings stopped. Start nodes 1 and 2", although node 1 had failed only in a drill.
+    #[test]
+    fn an_alert_in_a_drill_names_the_real_problem_and_concludes_nothing() {
+        let alert = Alert { began: vec![problem(Key::Absent(2), Fault::Down(None))], ..Alert::default() };
+        assert_eq!(
+            english(|| alert_text_in_drill(&alert, &with_dead(3, &[1, 2]))),
+            "Node 2 is down. A failure drill distorts this tab, so open the overview in another one to see what to do."
+        );
     }
 
     #[test]

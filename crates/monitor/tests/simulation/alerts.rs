@@ -317,3 +317,18 @@ fn a_silent_node_is_not_to_be_restarted_if_the_others_do_not_report_their_majori
     page.pass(30);
     assert_eq!(Vec::from_iter(page.status().advice.iter().map(|advice| advice.remedy)), [Remedy::Unknown]);
 }
+
+/// Regression test: three drills raised the alert that their node was unstable.
+#[test]
+fn failures_that_a_page_simulates_make_no_node_unstable() {
+    for is_drill in [true, false] {
+        let mut observer = Observer::settled();
+        for second in 0..60 {
+            let fails = second % 20 < 10;
+            observer.nodes[2].failure = REFUSED.filter(|_| fails);
+            observer.monitor.handle((is_drill && fails).then_some(Observation::Drill(2)), observer.now);
+            observer.pass(1);
+        }
+        assert_eq!(observer.status().problem(Key::Unstable(2)).is_none(), is_drill);
+    }
+}
