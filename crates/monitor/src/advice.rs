@@ -92,7 +92,7 @@ struct Majority {
     can_elect: bool,
     /// Bookings are known to need none of the nodes that have a problem.
     is_dependable: bool,
-    /// Bookings have stopped, and a node is there to confirm it. One that does not report its majority confirms nothing.
+    /// Bookings have stopped, and so many nodes report their majority that the others cannot be one.
     is_known_lost: bool,
     /// The nodes that fail travellers' reads are named. Those of an older backend never are.
     is_failing_node_named: bool,
@@ -125,12 +125,14 @@ impl Status {
         }
 
         let silent = self.nodes_where(|node| node.is_member && !node.contact.answers());
+        let reporting = self.nodes_where(|node| node.answers() && node.reports_quorum && !node.is_check_intercepted);
         let majority = Majority {
             answers: self.short_of_majority() == 0,
             can_elect: self.can_elect(),
             is_dependable: self.tolerance(&[]).is_some()
                 && self.nodes.iter().all(|node| node.reports_quorum || !node.answers()),
-            is_known_lost: self.is_stopped() && self.nodes.iter().any(|node| node.answers() && node.reports_quorum),
+            is_known_lost: self.is_stopped()
+                && self.size.saturating_sub(reporting.len() + self.unlisted) < self.needed(),
             is_failing_node_named: self.problems.iter().any(fails_reads)
                 && self.nodes.iter().all(|node| node.reports_quorum),
             may_be_elsewhere: silent.len() + self.unlisted_down() >= self.needed(),
@@ -232,7 +234,7 @@ impl Status {
             _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
-                let is_spare = (majority.is_dependable && status.is_member) || status.is_surely_missed;
+                let is_spare = (majority.is_dependable && status.is_member) || status.is_missed_by_majority;
                 let is_harmless = has_nothing_to_lose || (is_spare && !status.is_followed);
                 if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
             }

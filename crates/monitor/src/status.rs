@@ -99,8 +99,8 @@ pub struct NodeStatus {
     pub(crate) failure: Option<FailureReason>,
     /// It is known which member it is, and whether its peers reach that.
     pub is_named_by_peers: bool,
-    /// Its peers do not reach it either.
-    pub(crate) is_surely_missed: bool,
+    /// Several peers do not reach it either, and have a majority without it.
+    pub(crate) is_missed_by_majority: bool,
     /// Others still follow it, so a restart would cost them their leader.
     pub(crate) is_followed: bool,
     /// It is cut off, and its links have failed since then or are not known to work.

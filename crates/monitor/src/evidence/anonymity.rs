@@ -17,7 +17,13 @@ impl Evidence {
 
     /// Returns whether it is not heard only because requests to it hang.
     pub fn may_vote_in_silence(&self) -> bool {
-        !self.may_run_unheard() && self.facts.is_some_and(|facts| !facts.has_passed()) && is_silence(self.failure())
+        if self.may_run_unheard() {
+            return false;
+        }
+
+        // The request for its report may time out before its next check does.
+        let has_passed = self.facts.is_some_and(|facts| facts.has_passed());
+        if has_passed { self.is_anonymous() && !self.has_erred() } else { is_silence(self.failure()) }
     }
 
     /// Returns whether something answers, and nothing shows that it is the node. It may be a limiter, a proxy that answers health

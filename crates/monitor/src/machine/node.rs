@@ -63,7 +63,7 @@ impl Monitor {
             sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),
-            is_surely_missed: diagnosis.peers.is_surely_missed(node),
+            is_missed_by_majority: diagnosis.peers.is_missed_by_majority(node),
             is_followed: diagnosis.peers.is_followed(node),
             is_parted: self.tracks.is_parted(node),
             reports_quorum: evidence.claim(node).quorum.is_some(),

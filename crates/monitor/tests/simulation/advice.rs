@@ -1,7 +1,7 @@
 //! What is advised, and in which order. Node 0 leads.
 
-use failover::{HealthReport, Timestamp};
-use monitor::{Bookings, Key, PeerReport, PeerTest, Remedy, Reply};
+use failover::{Duration, FailureReason, HealthReport, Timestamp};
+use monitor::{Bookings, Key, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply};
 use status_record::Kind;
 
 use crate::cluster::Defect::*;
@@ -95,6 +95,31 @@ fn a_silent_node_is_not_to_be_restarted_because_of_a_stop_that_no_node_confirms(
         page.pass(40);
         assert_eq!(remedies(&page), [(Remedy::Start, vec![3]), (remedy, vec![2])]);
     }
+}
+
+/// Regression test: a limiter answered for the third node of the majority, and the other two were to be restarted.
+#[test]
+fn silent_nodes_are_not_to_be_restarted_on_the_word_of_a_minority() {
+    let mut monitor = Monitor::new(5, Timestamp::ZERO);
+    let mut facts = [NodeFacts::default(); 5];
+    for now in (1..30).map(|second| Timestamp::from_millis(second * 1_000)) {
+        let mut observations = Vec::new();
+        for (node, facts) in facts.iter_mut().enumerate() {
+            let quorum = (node > 2).then_some(false);
+            let health = HealthReport { quorum, ..HealthReport::default() };
+            facts.record_check(if node < 2 { Err(FailureReason::TimedOut) } else { Ok(&health) }, now, now);
+            observations.push(Observation::Node(node, facts.throttled_at((node == 2).then_some(now))));
+
+            let test = |peer| PeerTest { peer, passed: Some(peer > 2), is_own: true, at: now };
+            let tests = (0..5).filter(|peer| *peer != node).map(test).collect();
+            let report = Reply::Report(PeerReport { quorum, size: 5, tests, ..PeerReport::default() });
+            observations.extend((node > 2).then_some(Observation::Asked { node, took: Duration::ZERO, reply: report }));
+        }
+        monitor.handle(observations, now);
+    }
+
+    let for_silent = monitor.status().advice.iter().find(|advice| advice.nodes == [0, 1]);
+    assert_eq!(for_silent.map(|advice| advice.remedy), Some(Remedy::Unknown));
 }
 
 #[test]

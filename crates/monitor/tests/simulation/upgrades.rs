@@ -25,3 +25,22 @@ fn an_older_node_is_not_down_while_it_may_be_a_majority_with_a_silent_one() {
         assert_eq!((status.problem(Key::Absent(0)).is_some(), status.is_stopped()), (is_down, is_down));
     }
 }
+
+/// Regression test: for a second before that node's check timed out too, bookings had stopped, and an alert said so.
+#[test]
+fn an_older_node_is_not_down_while_only_the_requests_to_another_have_timed_out() {
+    let mut observer = Observer::start();
+    (observer.nodes[0].health, observer.nodes[1].health) = Default::default();
+    observer.nodes[2].health.quorum = Some(false);
+
+    for second in 0..30 {
+        if second == 20 {
+            (observer.nodes[1].reply, observer.nodes[1].took_ms) = (Reply::Silent, 5_000);
+        }
+        let tests = [0, 1].map(|peer| PeerTest { peer, passed: Some(false), is_own: true, at: observer.now }).into();
+        observer.nodes[2].reply =
+            Reply::Report(PeerReport { quorum: Some(false), size: 3, tests, ..PeerReport::default() });
+        observer.pass(1);
+        assert_eq!(observer.status().problem(Key::Absent(0)), None, "second {second}");
+    }
+}
