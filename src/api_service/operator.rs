@@ -1,7 +1,10 @@
 //! The operator's controls, and the failover core's assessment of the nodes.
 
-use super::ApiService;
 use super::failover::{Duration, ListEntry, NodeUrl};
+use super::{ApiService, Drill};
+
+/// For this time after its end, a drill may affect the state of its node.
+const DRILL_RECOVERY: Duration = Duration::from_secs(45);
 
 impl ApiService {
     /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and requests in flight
@@ -35,7 +38,12 @@ impl ApiService {
     /// Returns whether a drill may still affect the state of a node. After its end, the node is checked again at growing
     /// intervals.
     pub fn has_effects_of_drills(self) -> bool {
-        const RECOVERY: Duration = Duration::from_secs(45);
-        self.client().has_recent_drill(RECOVERY)
+        self.client().has_recent_drill(DRILL_RECOVERY)
+    }
+
+    /// Returns the last drill of the node at `url`, while it may still affect the state of that node.
+    pub(crate) fn drill_with_effects(self, url: &str) -> Option<Drill> {
+        let (drill, _) = self.client().last_drill(url)?;
+        (self.now() < drill.until + DRILL_RECOVERY).then_some(drill)
     }
 }

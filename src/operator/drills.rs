@@ -11,13 +11,9 @@ const DRILL_LINGERS: Duration = Duration::from_secs(5);
 
 /// Returns whether a problem is the effect of a drill. One that outlasts those effects is real. The nodes have these `ids`.
 pub(super) fn is_simulated(api: ApiService, problem: &Problem, status: &Status, ids: &[String]) -> bool {
-    if !api.has_effects_of_drills() {
-        return false;
-    }
-
     let began_in_drill = |id: &String| {
-        let drill = api.client().last_drill(id);
-        drill.is_some_and(|(drill, _)| (drill.began..=drill.until + DRILL_LINGERS).contains(&problem.since))
+        let drill = api.drill_with_effects(id);
+        drill.is_some_and(|drill| (drill.began..=drill.until + DRILL_LINGERS).contains(&problem.since))
     };
     if problem.key == Key::Stopped {
         // A drill silences nodes, but makes none say that it has no majority.
@@ -84,6 +80,17 @@ mod tests {
         let real = without_simulated(stage.api, &status, &ids).expect("a simulated problem");
         assert_eq!(real.problems, status.problems[1..]);
         assert_eq!(without_simulated(stage.api, &real, &ids), None);
+    }
+
+    /// Regression test: the drill of another node gave the all-clear for a fault that had begun in an earlier one.
+    #[test]
+    fn a_problem_that_has_outlasted_a_drill_stays_real_in_the_next() {
+        let mut stage = drilled(2);
+        let cut_off = Problem { since: stage.api.now(), ..problem(Key::CutOff(0), Fault::CutOff) };
+        stage.advance(60_000);
+        stage.api.client().begin_drill(1, DrillKind::Dead, Duration::from_secs(10)).expect("a drill");
+
+        assert!(!is_simulated(stage.api, &cut_off, &well(3), &[0, 1, 2].map(base)));
     }
 
     /// Regression test: for 45 s after a drill, no stop was listed or told.
