@@ -92,13 +92,12 @@ struct Majority {
     can_elect: bool,
     /// Bookings are known to need none of the nodes that have a problem.
     is_dependable: bool,
-    /// Bookings have stopped, and so many nodes report their majority that the others cannot be one.
+    /// Enough of the nodes that answer follow a leader, so the silent ones are not what holds its majority together.
+    is_seen: bool,
+    /// Bookings have stopped, and so many nodes deny a majority that the others cannot be one, as on the far side of a partition.
     is_known_lost: bool,
     /// The nodes that fail travellers' reads are named. Those of an older backend never are.
     is_failing_node_named: bool,
-    /// The members that do not answer are enough for a majority. It may be serving others, on the far side of a partition, where a
-    /// router that rejects packets makes a node look dead.
-    may_be_elsewhere: bool,
 }
 
 impl Status {
@@ -124,18 +123,16 @@ impl Status {
                 .collect();
         }
 
-        let silent = self.nodes_where(|node| node.is_member && !node.contact.answers());
-        let reporting = self.nodes_where(|node| node.answers() && node.reports_quorum && !node.is_check_intercepted);
+        let saying = |quorum: bool| self.nodes_where(|node| node.answers() && node.is_in_quorum == Some(quorum)).len();
         let majority = Majority {
             answers: self.short_of_majority() == 0,
             can_elect: self.can_elect(),
             is_dependable: self.tolerance(&[]).is_some()
                 && self.nodes.iter().all(|node| node.reports_quorum || !node.answers()),
-            is_known_lost: self.is_stopped()
-                && self.size.saturating_sub(reporting.len() + self.unlisted) < self.needed(),
+            is_seen: saying(true).saturating_sub(self.counted_twice()) >= self.needed(),
+            is_known_lost: self.is_stopped() && self.size.saturating_sub(saying(false) + self.unlisted) < self.needed(),
             is_failing_node_named: self.problems.iter().any(fails_reads)
                 && self.nodes.iter().all(|node| node.reports_quorum),
-            may_be_elsewhere: silent.len() + self.unlisted_down() >= self.needed(),
         };
 
         let mut by_remedy: BTreeMap<(Stake, Remedy), Vec<Problem>> = BTreeMap::new();
@@ -234,9 +231,10 @@ impl Status {
             _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
-                let is_spare = (majority.is_dependable && status.is_member) || status.is_missed_by_majority;
+                let is_spare =
+                    (majority.is_dependable && status.is_member) || (majority.is_seen && status.is_surely_missed);
                 let is_harmless = has_nothing_to_lose || (is_spare && !status.is_followed);
-                if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
+                if is_harmless { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,
         };

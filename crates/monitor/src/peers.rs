@@ -78,13 +78,8 @@ impl<'a> Peers<'a> {
     }
 
     /// Returns whether several peers have failed to reach the node themselves. One alone may be cut off from it.
-    fn is_surely_missed(&self, node: usize) -> bool {
+    pub fn is_surely_missed(&self, node: usize) -> bool {
         self.reached[node] == Some(false) && self.missed_in_own_test(node).count() > 1
-    }
-
-    /// Returns whether that is so, and one of them follows a leader. Otherwise they may all be on the wrong side of a partition.
-    pub fn is_missed_by_majority(&self, node: usize) -> bool {
-        self.is_surely_missed(node) && self.missed_in_own_test(node).any(|peer| self.claims[peer].quorum == Some(true))
     }
 
     /// Returns the only peer that tests the node, if others merely repeat its word. In VCube, not everybody tests everybody.

@@ -99,8 +99,10 @@ pub struct NodeStatus {
     pub(crate) failure: Option<FailureReason>,
     /// It is known which member it is, and whether its peers reach that.
     pub is_named_by_peers: bool,
-    /// Several peers do not reach it either, and have a majority without it.
-    pub(crate) is_missed_by_majority: bool,
+    /// Its peers do not reach it either.
+    pub(crate) is_surely_missed: bool,
+    /// Whether it follows a leader that has a majority; `None` if it does not say.
+    pub(crate) is_in_quorum: Option<bool>,
     /// Others still follow it, so a restart would cost them their leader.
     pub(crate) is_followed: bool,
     /// It is cut off, and its links have failed since then or are not known to work.

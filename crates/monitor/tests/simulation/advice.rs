@@ -97,29 +97,52 @@ fn a_silent_node_is_not_to_be_restarted_because_of_a_stop_that_no_node_confirms(
     }
 }
 
-/// Regression test: a limiter answered for the third node of the majority, and the other two were to be restarted.
-#[test]
-fn silent_nodes_are_not_to_be_restarted_on_the_word_of_a_minority() {
+/// Returns the remedy for the `silent` ones of five nodes, which all that give a report miss. Each says its own `quorum`, and a limiter
+/// answers for one that does not.
+fn remedy_for(silent: &[usize], quorum: [Option<bool>; 5]) -> Option<Remedy> {
     let mut monitor = Monitor::new(5, Timestamp::ZERO);
     let mut facts = [NodeFacts::default(); 5];
     for now in (1..30).map(|second| Timestamp::from_millis(second * 1_000)) {
         let mut observations = Vec::new();
         for (node, facts) in facts.iter_mut().enumerate() {
-            let quorum = (node > 2).then_some(false);
-            let health = HealthReport { quorum, ..HealthReport::default() };
-            facts.record_check(if node < 2 { Err(FailureReason::TimedOut) } else { Ok(&health) }, now, now);
-            observations.push(Observation::Node(node, facts.throttled_at((node == 2).then_some(now))));
+            let health = HealthReport { quorum: quorum[node], ..HealthReport::default() };
+            let is_silent = silent.contains(&node);
+            facts.record_check(if is_silent { Err(FailureReason::TimedOut) } else { Ok(&health) }, now, now);
+            let is_throttled = !is_silent && quorum[node].is_none();
+            observations.push(Observation::Node(node, facts.throttled_at(is_throttled.then_some(now))));
 
-            let test = |peer| PeerTest { peer, passed: Some(peer > 2), is_own: true, at: now };
-            let tests = (0..5).filter(|peer| *peer != node).map(test).collect();
-            let report = Reply::Report(PeerReport { quorum, size: 5, tests, ..PeerReport::default() });
-            observations.extend((node > 2).then_some(Observation::Asked { node, took: Duration::ZERO, reply: report }));
+            let tests =
+                silent.iter().map(|&peer| PeerTest { peer, passed: Some(false), is_own: true, at: now }).collect();
+            let reply = Reply::Report(PeerReport { quorum: quorum[node], size: 5, tests, ..PeerReport::default() });
+            observations.extend(quorum[node].map(|_| Observation::Asked { node, took: Duration::ZERO, reply }));
         }
         monitor.handle(observations, now);
     }
+    monitor.status().advice.iter().find(|advice| advice.nodes == silent).map(|advice| advice.remedy)
+}
 
-    let for_silent = monitor.status().advice.iter().find(|advice| advice.nodes == [0, 1]);
-    assert_eq!(for_silent.map(|advice| advice.remedy), Some(Remedy::Unknown));
+/// Regression test: a limiter answered for the third node of the majority, and the other two were to be restarted.
+#[test]
+fn silent_nodes_are_not_to_be_restarted_on_the_word_of_a_minority() {
+    assert_eq!(remedy_for(&[0, 1], [None, None, None, Some(false), Some(false)]), Some(Remedy::Unknown));
+}
+
+/// Regression test: it was the third vote, and its restart stopped bookings.
+#[test]
+fn a_silent_node_is_to_be_restarted_only_if_those_that_answer_are_a_majority_without_it() {
+    let (yes, no) = (Some(true), Some(false));
+    assert_eq!(remedy_for(&[2], [yes, yes, None, no, no]), Some(Remedy::Unknown));
+    assert_eq!(remedy_for(&[2], [yes, yes, None, yes, no]), Some(Remedy::Restart));
+}
+
+/// Regression test: bookings had stopped only for this page, which got nothing but health checks from the leader.
+#[test]
+fn a_silent_node_is_not_to_be_restarted_while_the_leader_says_that_it_has_a_majority() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    let hangs = |class| Requests(class, Effect::Hang, 100);
+    page.cluster.defects.extend([(0, hangs(Class::Calls)), (1, Isolated), (2, hangs(Class::All))]);
+    page.pass(60);
+    assert!(remedies(&page).contains(&(Remedy::Unknown, vec![2])), "{:?}", remedies(&page));
 }
 
 #[test]
