@@ -147,6 +147,11 @@ impl Tracks {
         }
     }
 
+    fn may_fail_calls_unseen(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let has_failed = self.nodes[node].failing_calls.problem().is_some();
+        has_failed && self.by_gateways.is_none() && diagnosis.evidence()[node].may_be_hidden()
+    }
+
     /// Returns which requests a node fails, the observer's own or those of travellers.
     fn failing_calls(&self, node: usize, diagnosis: &Diagnosis<'_>) -> (Source, Finding) {
         match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
@@ -157,6 +162,8 @@ impl Tracks {
             }
             (own @ Finding::Present(_), failing) => (Source::Own, own.certain_if(failing.is_some())),
             (_, Some(failing)) => (self.source_of_experience(), Finding::Certain(Fault::FailingCalls(*failing))),
+            // A limiter that has begun to answer in its place does not show that it has recovered.
+            (Finding::Absent, None) if self.may_fail_calls_unseen(node, diagnosis) => (Source::Own, Finding::Unknown),
             (own, None) => (Source::Own, own),
         }
     }

@@ -26,6 +26,11 @@ impl Evidence {
         if has_passed { self.is_anonymous() && !self.has_erred() } else { is_silence(self.failure()) }
     }
 
+    /// Returns whether a limiter answers in its place, or may have begun to: its reports have ceased since its last health check.
+    pub fn may_be_hidden(&self) -> bool {
+        self.is_hidden_by_limiter() || self.unreported_since > self.facts.and_then(|facts| facts.reported_at)
+    }
+
     /// Returns whether something answers, and nothing shows that it is the node. It may be a limiter, a proxy that answers health
     /// checks by itself, or another service that has taken over its address.
     pub fn is_anonymous(&self) -> bool {

@@ -162,3 +162,19 @@ fn a_node_that_is_down_on_record_is_not_brought_back_by_a_refusal_in_place_of_it
     }
     assert!(monitor.status().problem(Key::Absent(0)).is_some());
 }
+
+/// Regression test: its incident ended as "recovered", and it went on failing.
+#[test]
+fn a_node_that_fails_requests_has_not_recovered_because_a_limiter_answers_in_its_place() {
+    let mut page = calm_page();
+    page.cluster.defects.push((1, Defect::Erring));
+    page.pass(25);
+    page.throttling = vec![1];
+    page.pass(60);
+    assert!(page.status().problem(Key::FailingCalls(1)).is_some());
+
+    page.throttling.clear();
+    page.cluster.defects.clear();
+    page.pass(100);
+    assert_eq!(page.told(Key::FailingCalls(1)), (1, 1));
+}
