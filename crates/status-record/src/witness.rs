@@ -59,6 +59,12 @@ impl Run {
     }
 }
 
+/// Returns whether a gateway has only remembered a maintenance at its start, and its first checks have found it to be over.
+fn is_mere_memory(entry: &Incident, runs: &[Incident]) -> bool {
+    let is_within_start = |run: &Incident| entry.began >= run.began && entry.span().end <= run.began + TOLERANCE_MS;
+    entry.kind == Kind::Maintenance && runs.iter().any(is_within_start)
+}
+
 impl Witness {
     /// `common_ms` is how far the common clock is ahead of the browser's.
     pub fn new(replica: &Replica, machines: &Machines<'_>, common_ms: i64) -> Self {
@@ -93,7 +99,7 @@ impl Witness {
         let unreported = others.iter().filter(|one| one.kind == Kind::Unreported).cloned().collect();
 
         let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
-        for mut incident in others.into_iter().filter(|one| one.kind.is_listed()) {
+        for mut incident in others.into_iter().filter(|one| one.kind.is_listed() && !is_mere_memory(one, &runs)) {
             let is_in_future = incident.began > now.saturating_add(CLOCKS_AGREE_WITHIN_MS);
             incident.is_time_uncertain = !incident.is_open() && (is_in_future || disputed.overlaps(incident.span()));
             incidents.entry(incident.topic()).or_default().push(incident);

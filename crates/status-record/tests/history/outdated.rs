@@ -133,3 +133,11 @@ fn a_gateway_whose_address_for_a_node_leads_to_another_cluster_neither_refutes_i
     );
     assert_eq!(found(UnlistedDown, &[(Watched, 300, NOW)]), [(UnlistedDown, 104, 200)], "nobody else has watched");
 }
+
+/// Regression test: a second maintenance of 1 s was listed.
+#[test]
+fn a_maintenance_that_a_gateway_has_only_remembered_at_its_start_is_not_listed() {
+    let restarted = [(Watched, 1, 110), (Maintenance, 100, 110), (Watched, 130, NOW), (Maintenance, 130, 131)];
+    assert_eq!(of_kind(Maintenance, &restarted, &[ALWAYS, (Maintenance, 100, 120)]), [(Maintenance, 100, 120)]);
+    assert_eq!(of_kind(Maintenance, &[(Watched, 130, NOW), (Maintenance, 130, 131)], &[ALWAYS]), []);
+}
