@@ -227,9 +227,10 @@ impl ServiceControls {
 
     /// Returns the line of `config.json` that does what the operator has asked for.
     fn line(self, asked: Asked) -> String {
-        let is_out =
-            |index: usize| if index == asked.index { asked.takes_out } else { self.cluster.is_out_of_service(index) };
         let urls = self.cluster.urls();
+        // A node that only the cluster has taken out of service must not get into the file.
+        let is_in_file = |index: usize| self.cluster.is_out_of_service(index) && self.is_by_file(&urls[index]);
+        let is_out = |index: usize| if index == asked.index { asked.takes_out } else { is_in_file(index) };
         let out: Vec<String> = urls
             .iter()
             .enumerate()
@@ -321,10 +322,12 @@ impl ServiceControls {
         }
     }
 
-    /// Reads the file often while its line is displayed or it names a node, and closes the dialog when the line has been written.
+    /// Reads the file often while its line is displayed or it may name a node, and closes the dialog when the line has been written.
     fn wait_for_file(self, is_shown: Signal<bool>) {
-        let names_a_node = move || !self.cluster.out_of_service().is_empty() && !topology::in_maintenance().is_empty();
-        let is_open = Memo::new(move |_| is_shown.get() || names_a_node());
+        // A gateway marks a node as soon as its file names it, which this page may have yet to read.
+        let may_be_named =
+            move |index| !topology::in_maintenance().is_empty() || self.operator.progress_of(index).is_none();
+        let is_open = Memo::new(move |_| is_shown.get() || self.cluster.out_of_service().into_iter().any(may_be_named));
         let pause = Signal::derive(move || if is_open.get() { READ_WHILE_WAITING_MS } else { 0 });
         let was_open = StoredValue::new(false);
         let site = expect_context::<SiteList>();
