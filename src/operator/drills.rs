@@ -2,9 +2,8 @@
 
 use monitor::{Key, Observation, Problem, Status};
 
-use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
-use crate::store::cluster::ClusterStore;
+use crate::api_service::{ApiService, Drill};
 
 /// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
 const DRILL_LINGERS: Duration = Duration::from_secs(5);
@@ -34,9 +33,15 @@ pub(super) fn without_simulated(api: ApiService, status: &Status, ids: &[String]
     Some(real)
 }
 
-/// Returns what the monitor has to know about the drills that are running.
-pub(super) fn observations(api: ApiService, cluster: ClusterStore) -> Vec<Observation> {
-    api.client().drills().iter().filter_map(|drill| cluster.index_of(&drill.url)).map(Observation::Drill).collect()
+/// Returns an observation for each node that is in a drill, or whose simulated problem has yet to end.
+pub(super) fn observations(api: ApiService, status: &Status, ids: &[String]) -> Vec<Observation> {
+    let is_drilled = |node: &usize| {
+        let is_running = |drill: Drill| api.now() <= drill.until + DRILL_LINGERS;
+        let mut problems = status.nodes.get(*node).into_iter().flat_map(|node| &node.problems);
+        api.drill_with_effects(&ids[*node]).is_some_and(is_running)
+            || problems.any(|problem| is_simulated(api, problem, status, ids))
+    };
+    (0..ids.len()).filter(is_drilled).map(Observation::Drill).collect()
 }
 
 #[cfg(test)]
@@ -91,6 +96,19 @@ mod tests {
         stage.api.client().begin_drill(1, DrillKind::Dead, Duration::from_secs(10)).expect("a drill");
 
         assert!(!is_simulated(stage.api, &cut_off, &well(3), &[0, 1, 2].map(base)));
+    }
+
+    /// Regression test: the end of a drill counted as the first of three faults.
+    #[test]
+    fn the_monitor_hears_of_a_drill_until_its_problem_has_ended() {
+        let mut stage = drilled(2);
+        let mut status = with_problems(&[(Key::Absent(0), Fault::Down(None), Remedy::Start)]);
+        status.nodes[0].problems[0].since = stage.api.now();
+        stage.advance(20_000);
+
+        let heard = |status: &Status| observations(stage.api, status, &[0, 1, 2].map(base));
+        assert!(matches!(heard(&status)[..], [Observation::Drill(0)]));
+        assert!(heard(&well(3)).is_empty());
     }
 
     /// Regression test: for 45 s after a drill, no stop was listed or told.

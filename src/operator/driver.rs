@@ -188,12 +188,14 @@ impl Driver {
     }
 
     /// Tells the monitor what was observed, and passes on what it concludes.
-    fn tell(self, observations: Vec<Observation>) {
-        let Operator { api, cluster, .. } = self.operator;
+    fn tell(self, mut observations: Vec<Observation>) {
+        let Operator { api, .. } = self.operator;
         let mut state = self.state.write_value();
         let State { monitor, notifier, .. } = &mut *state;
 
-        let observations = observations.into_iter().chain(drills::observations(api, cluster));
+        if api.has_effects_of_drills() {
+            observations.extend(drills::observations(api, monitor.status(), &self.operator.ids()));
+        }
         monitor.handle([Observation::Calendar(browser_ms(api))].into_iter().chain(observations), api.now());
         if *self.operator.status.read() != *monitor.status() {
             self.operator.status.set(monitor.status().clone());

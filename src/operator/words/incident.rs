@@ -92,9 +92,14 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     if have_resumed { words } else { after_bookings(status, &words) }
 }
 
-/// Returns the words of an alert while this tab simulates a failure, so that it cannot tell whether people can book, nor what to do.
+/// Returns the words of an alert while this tab simulates a failure, so that it can vouch for nothing but the real problems.
 pub(crate) fn alert_text_in_drill(alert: &Alert, status: &Status) -> String {
-    format!("{} {}", news(alert, status).join(" "), problems().distorted_by_drill)
+    let mut sentences = news(alert, status);
+    sentences.push(problems().distorted_by_drill.to_owned());
+
+    let words = sentences.join(" ");
+    let has_stopped = alert.began.iter().any(|problem| problem.key.is_of_bookings());
+    if has_stopped { after_bookings(status, &words) } else { words }
 }
 
 /// Returns a sentence for each problem that has begun or ended.
@@ -157,6 +162,10 @@ mod tests {
             english(|| alert_text_in_drill(&alert, &with_dead(3, &[1, 2]))),
             "Node 2 is down. A failure drill distorts this tab, so open the overview in another one to see what to do."
         );
+
+        let stop = Alert { began: vec![problem(Key::Stopped, Fault::Stopped)], ..Alert::default() };
+        let words = english(|| alert_text_in_drill(&stop, &with_dead(3, &[1, 2])));
+        assert!(words.starts_with("Bookings stopped. A failure drill"), "{words}");
     }
 
     #[test]
