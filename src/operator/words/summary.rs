@@ -1,6 +1,5 @@
 //! The condition of the cluster in words: what it means for travellers, every node that has a problem, and what to do.
 
-#[cfg(test)]
 mod tests;
 
 use monitor::{

@@ -1,3 +1,5 @@
+#![cfg(test)]
+
 use monitor::Remedy;
 
 use super::*;
