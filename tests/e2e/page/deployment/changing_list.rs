@@ -171,6 +171,27 @@ async fn a_node_that_is_replaced_during_its_maintenance_is_said_to_run_until_the
     browser.wait_for_text(&row("Lyon", ""), "safe to stop").await;
 }
 
+/// Regression test: the page asked the cluster, and said that the node had been returned to service.
+#[tokio::test]
+async fn a_node_that_the_file_keeps_out_of_service_is_returned_by_a_line_that_names_no_other() {
+    const READS: &str =
+        "performance.getEntriesByType('resource').filter(({name}) => name.endsWith('/config.json')).length";
+    let (cluster, browser) = start(5).await;
+    let mut config = listing(&cluster, &[0, 1, 2, 3, 4]);
+    let host = Host::of_gateways(&[config.clone()]).await;
+    open_admin(&browser, &host).await;
+    take_out(&browser, 4).await;
+
+    browser.run("performance.clearResourceTimings()").await;
+    config["maintenance"] = json!([cluster.url(1)]);
+    host.reload(0, &config).await;
+    browser.wait_for_element(&row("Lyon", "[data-maintenance]")).await;
+    browser.wait_for("the page has read the file", &format!("return {READS} >= 2")).await;
+
+    browser.click(&row("Lyon", " [data-testid=node-maintenance-end]")).await;
+    browser.wait_for_text("dialog[open] [data-testid=maintenance-line]", r#""maintenance": []"#).await;
+}
+
 /// Regression test: when Nice died, the page advised to restart Paris.
 #[tokio::test]
 async fn in_another_order_the_preference_the_link_and_the_incident_stay_with_their_machines() {
