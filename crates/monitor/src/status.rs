@@ -228,7 +228,7 @@ pub struct Status {
     /// The problems of the cluster and of links that may exist without being active.
     pub(crate) undecided: Vec<Key>,
     /// The observer has had the time to find all that there is since it last was blind.
-    pub(crate) is_complete: bool,
+    pub is_complete: bool,
 }
 
 impl Status {

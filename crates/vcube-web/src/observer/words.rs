@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use monitor::{Advice, Contact, Failing, Fault, Key, NodeStatus, Problem, Remedy, Status};
 
+use crate::configuration::NodeAddress;
 use crate::node::{HEALTH_PATH, Node};
 
 const UP: &str = "is up";
@@ -18,15 +19,21 @@ pub struct Log {
     nodes: BTreeMap<String, String>,
     /// The problems of no single node.
     others: BTreeMap<Key, String>,
+    /// The addresses to which the positions in these refer.
+    listed: Vec<NodeAddress>,
     /// What to do about them all; `None` until the nodes have been checked, so that the advice of an earlier run is replaced.
     advice: Option<Vec<String>>,
 }
 
 impl Log {
     pub fn follow(&mut self, status: &Status, nodes: &[Node]) {
+        self.follow_list(nodes);
         for (node, state) in nodes.iter().zip(&status.nodes) {
-            let is_settled = !matches!(state.contact, Contact::Unchecked | Contact::Doubtful);
             let (label, address, now) = (&node.label, &node.upstream.address, condition(state));
+            // A new monitor has yet to find a problem again. Only a node that was down is seen at once to be better.
+            let may_be_as_before = |before: &String| now == UP && before != DOWN && !status.is_complete;
+            let is_settled = !matches!(state.contact, Contact::Unchecked | Contact::Doubtful)
+                && !self.nodes.get(&address.to_string()).is_some_and(may_be_as_before);
             if !is_settled || self.nodes.insert(address.to_string(), now.clone()).as_ref() == Some(&now) {
                 continue;
             }
@@ -46,7 +53,6 @@ impl Log {
                 tracing::warn!("{line}");
             }
         }
-        // A new monitor has yet to find a problem again.
         self.others.retain(|key, line| {
             let is_over = status.rules_out(*key);
             if is_over {
@@ -58,14 +64,33 @@ impl Log {
         self.advise(status, nodes);
     }
 
+    /// Keeps each cut link with its machines when the list changes, and forgets one that has lost an end.
+    fn follow_list(&mut self, nodes: &[Node]) {
+        let addresses = || nodes.iter().map(|node| &node.upstream.address);
+        if addresses().eq(&self.listed) {
+            return;
+        }
+
+        let position = |before: usize| addresses().position(|address| *address == self.listed[before]);
+        let moved = |(key, line): (Key, String)| {
+            let Key::Link(one, other) = key else { return Some((key, line)) };
+            let (one, other) = (position(one)?, position(other)?);
+            let (one, other) = (one.min(other), one.max(other));
+            Some((Key::Link(one, other), of_link(one, other, nodes)))
+        };
+        self.others = std::mem::take(&mut self.others).into_iter().filter_map(moved).collect();
+        self.listed = addresses().cloned().collect();
+    }
+
     fn advise(&mut self, status: &Status, nodes: &[Node]) {
         let is_confirmed = |problem: &Problem| problem.is_confirmed;
         let is_due = |advice: &&Advice| advice.problems.is_empty() || advice.problems.iter().any(is_confirmed);
         let due = join(status.advice.iter().filter(is_due));
         let advice: Vec<String> = due.iter().map(|advice| remedy(advice, status, nodes)).collect();
 
-        // While a problem is not confirmed yet, "nothing" could be an all-clear in the middle of an outage.
-        if !status.is_checked() || (advice.is_empty() && !status.problems.iter().all(is_confirmed)) {
+        // While a problem may have yet to be found or confirmed, "nothing" could be an all-clear in the middle of an outage.
+        let is_all_known = status.is_complete && status.problems.iter().all(is_confirmed);
+        if !status.is_checked() || (advice.is_empty() && !is_all_known) {
             return;
         }
         if Some(&advice) == self.advice.as_ref() {
@@ -144,11 +169,13 @@ fn of_cluster(problem: &Problem, status: &Status, nodes: &[Node]) -> Option<Stri
     match problem.key {
         Key::Stopped => Some("Bookings have stopped at this gateway.".into()),
         Key::FailingBookings => Some("Bookings are failing at this gateway.".into()),
-        Key::Link(one, other) => {
-            Some(format!("The link between the nodes {} and {} is cut.", nodes[one].label, nodes[other].label))
-        }
+        Key::Link(one, other) => Some(of_link(one, other, nodes)),
         _ => None,
     }
+}
+
+fn of_link(one: usize, other: usize, nodes: &[Node]) -> String {
+    format!("The link between the nodes {} and {} is cut.", nodes[one].label, nodes[other].label)
 }
 
 /// Returns one entry for the nodes that have the same remedy, because the log does not say for which problem it is.
@@ -392,6 +419,37 @@ mod tests {
         );
         assert_eq!(follow(&steady(3)), NOTHING);
         assert_eq!(follow(&status), ["WARN Bookings have stopped at this gateway."]);
+    }
+
+    /// Regression test: after a pause of the gateway in a partition, all nodes were "up" and there was nothing to do.
+    #[test]
+    fn a_new_monitor_gives_no_all_clear_before_it_has_had_the_time_to_find_a_problem_again() {
+        let nodes = nodes();
+        let mut follow = calm_log(&nodes);
+        let mut before = advising(&[(1, Remedy::Start, true)]);
+        (before.nodes[0].lacks_majority, before.nodes[1].contact) = (true, Contact::Lost);
+        follow(&before);
+
+        let mut opening = steady(3);
+        opening.is_complete = false;
+        assert_eq!(follow(&opening), ["INFO Node Lyon (http://b) is up."]);
+        assert_eq!(follow(&steady(3)), ["INFO Node Paris (http://a) is up.", "INFO To do: nothing about the nodes."]);
+    }
+
+    /// Regression test: the link was called resolved, because other machines had its positions.
+    #[test]
+    fn a_cut_link_stays_with_its_machines_when_the_list_changes() {
+        let mut log = Log::default();
+        let mut cut = |one, other, list: &str| {
+            let mut status = steady(3);
+            status.problems = vec![problem(Key::Link(one, other), Fault::LinkCut { is_one_way: false })];
+            logged(|| log.follow(&status, &testing::nodes(list)));
+            log.others.keys().copied().collect::<Vec<_>>()
+        };
+
+        cut(0, 1, "Paris=http://a Lyon=http://b Nice=http://c");
+        assert_eq!(cut(1, 2, "Nice=http://c Lyon=http://b Paris=http://a"), [Key::Link(1, 2)]);
+        assert_eq!(cut(0, 1, "Nice=http://c Lyon=http://b Metz=http://d"), [Key::Link(0, 1)]);
     }
 
     #[test]
