@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::{Body, Bytes, HttpBody as _};
+use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
@@ -20,7 +20,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::Response;
 use axum::routing::any;
 use futures_util::FutureExt as _;
-use http_body_util::{BodyExt as _, Full};
+use http_body_util::Full;
 use tokio::sync::watch::Receiver;
 use tokio::time::timeout;
 
@@ -46,9 +46,6 @@ pub(crate) const PREFIX: &str = "/node/";
 /// How long the response to a call is awaited: the longest timeout that a user can choose. The timeout in the file is only the
 /// default of the pages, and a page that gives up earlier cancels its call.
 const CALL_TIMEOUT: Duration = Duration::from_millis(site_config::REQUEST_TIMEOUT_MS.most as u64);
-
-/// The longest response to a booking. A confirmation has less than a kilobyte.
-const CONFIRMATION_LIMIT_BYTES: usize = 1 << 20;
 
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
@@ -166,20 +163,18 @@ impl Gateway {
 
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
-        let mut watch = Watch {
-            attempt: Attempt::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout),
-            reading: Reading::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout),
-        };
-        let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
-        let mut whole = Bytes::new();
-        if watch.attempt.is_some()
-            && let Ok(begun) = &mut response
-        {
-            match await_whole(begun.body_mut()).await {
-                Ok(body) => whole = body,
-                Err(failure) => response = Err(failure),
+        let attempt = Attempt::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout);
+        let reading = Reading::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout);
+        let mut watch = Watch::new(attempt, reading, node, self.page_timeout);
+        let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
+        let (response, whole) = match response {
+            Ok(begun) if watch.attempt.is_some() => {
+                let response = watch.await_confirmation(begun).await;
+                let whole = response.as_ref().map(|response| response.body().clone()).unwrap_or_default();
+                (response.map(|response| response.map(Body::from)), whole)
             }
-        }
+            response => (response, Bytes::new()),
+        };
 
         let mut response = response.unwrap_or_else(Failure::response);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
@@ -281,7 +276,7 @@ impl Gateway {
 
         let response = response?;
         let is_compressed = may_compress && compression::is_suitable(&response);
-        let mut response = self.returned(response, place, &mut watch.reading)?;
+        let mut response = self.returned(response, place, watch)?;
         if asks_about_compressed && response.status() == StatusCode::NOT_MODIFIED {
             compression::confirm(response.headers_mut());
         }
@@ -306,57 +301,37 @@ impl Gateway {
             CALL_TIMEOUT
         };
 
-        let answer = if watch.is_repeatable() {
+        let answer = if watch.has_deputy() {
             let (upstream, call) = (node.upstream.clone(), call.to_owned());
             let answer = async move { upstream.send(&call, request).await };
-            timeout(limit, watch.follow(node, answer.boxed(), self.page_timeout)).await
+            timeout(limit, watch.await_head(answer.boxed())).await
         } else {
             timeout(limit, node.upstream.send(call, request)).await
         };
         answer.map_err(|_| Failure::TimedOut(limit))?
     }
 
-    /// Returns the response for the client, in this server's own version of HTTP. Its body takes the `reading` over.
+    /// Returns the response for the client, in this server's own version of HTTP. Its body takes the reading over.
     fn returned(
         &self,
         response: Response<UpstreamBody>,
         place: Option<Place>,
-        reading: &mut Option<Reading>,
+        watch: &mut Watch,
     ) -> Result<Response, Failure> {
         let (mut head, body) = response.into_parts();
         if head.status.is_informational() || headers::has_unknown_coding(&head.headers) {
             return Err(Failure::Unreachable { cause: Cause::Protocol, detail: Cause::Protocol.words().into() });
         }
-        if let Some(reading) = reading {
+        if let Some(reading) = &mut watch.reading {
             reading.hear(head.status, &head.headers);
         }
-        let body = Relayed::new(body, place, reading.take());
+        let body = Relayed::new(body, place, watch.reading.take());
         let body = if headers::is_event_stream(&head.headers) { body.until(self.closing.clone()) } else { body };
         headers::for_client(&mut head.headers);
-        let mut response = Response::new(Body::new(body));
+        let mut response = Response::new(watch.relay(body));
         (*response.status_mut(), *response.headers_mut()) = (head.status, head.headers);
         Ok(response)
     }
-}
-
-/// Waits for the end of a body, and returns a copy. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
-///
-/// With `axum::body::to_bytes`, a booking takes 1 to 4% more processor time.
-async fn await_whole(body: &mut Body) -> Result<Bytes, Failure> {
-    let broken = || Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() };
-    let mut whole = Vec::new();
-    while !body.is_end_stream()
-        && let Some(frame) = body.frame().await
-    {
-        whole.extend_from_slice(&frame.map_err(|_| broken())?.into_data().unwrap_or_default());
-        if whole.len() > CONFIRMATION_LIMIT_BYTES {
-            return Err(broken());
-        }
-    }
-
-    let whole = Bytes::from(whole);
-    *body = Body::from(whole.clone());
-    Ok(whole)
 }
 
 /// Splits a target that has lost its prefix, such as `1/api/health`, into the position and the rest.

@@ -60,6 +60,7 @@ pub fn steady(nodes: usize) -> Status {
     let (mut status, mut node) = (Status::default(), NodeStatus::default());
     node.contact = Contact::Steady;
     status.nodes = vec![node; nodes];
+    status.is_complete = true;
     status
 }
 

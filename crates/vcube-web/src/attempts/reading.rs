@@ -32,14 +32,14 @@ pub struct Reading {
     patience: Duration,
     /// When the gateway would cease to wait if its client had left.
     due: Instant,
+    /// Its client has left, and the gateway waits in its place.
+    is_abandoned: bool,
     phase: Phase,
 }
 
 enum Phase {
-    /// The gateway waits for the head of the response, in the place of its client if that has left.
-    Asked {
-        is_abandoned: bool,
-    },
+    /// The gateway waits for the head of the response.
+    Asked,
     Arriving(Arrival),
     /// The body has taken too long, and the read has been counted as unanswered.
     Counted,
@@ -80,8 +80,8 @@ impl Reading {
         };
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
-        let phase = Phase::Asked { is_abandoned: false };
-        Some(Self { tally: tally.clone(), kind, caller, order, began, patience, due, phase })
+        let (is_abandoned, phase) = (false, Phase::Asked);
+        Some(Self { tally: tally.clone(), kind, caller, order, began, patience, due, is_abandoned, phase })
     }
 
     pub const fn step(&self) -> Step {
@@ -90,12 +90,16 @@ impl Reading {
 
     /// Records that its client has left, and that the gateway waits in its place.
     pub fn note_leaving(&mut self) {
-        self.phase = Phase::Asked { is_abandoned: true };
+        self.is_abandoned = true;
+    }
+
+    /// Returns whether the gateway waits for the node in the middle of the body.
+    pub const fn awaits_part(&self) -> bool {
+        matches!(self.phase, Phase::Arriving(Arrival { waits_since: Some(_), .. }))
     }
 
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
-        let is_abandoned = matches!(self.phase, Phase::Asked { is_abandoned: true });
         let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
         // Pages read JSON under any media type, and `null` as an empty list.
         let beginnings: &[&str] = if self.kind == Step::SignIn { &["{"] } else { &["[", "null"] };
@@ -106,9 +110,6 @@ impl Reading {
         let outcome = match status.as_u16() {
             200..300 if is_empty || headers::is_web_page(media_type) => Some(ReadOutcome::Failed),
             200..300 | 304 if Instant::now() > self.due => Some(ReadOutcome::ServedLate),
-            200..300 | 304 if is_abandoned && self.began.elapsed() >= PROMPT_WITHIN => {
-                Some(ReadOutcome::Abandoned { was_served: true })
-            }
             200..300 | 304 => Some(ReadOutcome::Served),
             300..400 | 501 | 503 => Some(ReadOutcome::Refused),
             400..500 if is_blocked(status, media_type) => Some(ReadOutcome::Refused),
@@ -207,8 +208,13 @@ fn account(body: &[u8]) -> Option<String> {
 impl Drop for Reading {
     fn drop(&mut self) {
         let outcome = match &self.phase {
-            Phase::Asked { .. } => self.outcome_of_leaving(self.began),
+            Phase::Asked => self.outcome_of_leaving(self.began),
             Phase::Arriving(Arrival { waits_since: Some(since), .. }) => self.outcome_of_leaving(*since),
+            Phase::Arriving(Arrival { outcome: Some(ReadOutcome::Served), .. })
+                if self.is_abandoned && self.began.elapsed() >= PROMPT_WITHIN =>
+            {
+                Some(ReadOutcome::Abandoned { was_served: true })
+            }
             Phase::Arriving(arrival) => arrival.outcome,
             Phase::Counted => None,
         };

@@ -51,6 +51,18 @@ impl Relayed {
         Self { end: End::Closing(Box::pin(closing)), ..self }
     }
 
+    /// Returns whether this is the body of a read, and the node owes its next part.
+    pub fn keeps_reading_waiting(&self) -> bool {
+        self.reading.as_ref().is_some_and(Reading::awaits_part)
+    }
+
+    /// See [`Reading::note_leaving`].
+    pub fn note_leaving(&mut self) {
+        if let Some(reading) = &mut self.reading {
+            reading.note_leaving();
+        }
+    }
+
     fn poll_data(&mut self, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, BoxError>>> {
         if let End::Closing(closing) = &mut self.end
             && closing.as_mut().poll(context).is_ready()

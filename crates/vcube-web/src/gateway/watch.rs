@@ -1,52 +1,94 @@
 //! Finds out what becomes of a booking or a read, also if its client leaves.
 //!
 //! A page leaves a silent node within a second, and tries another. That says nothing about the node, which may be slow or may
-//! hang. So the gateway waits for one such request per node and errand in the page's place. It also waits for each that is left at the last
-//! moment, which would otherwise count as unanswered although a page may have been served.
+//! hang. So the gateway waits for one such request per node and errand in the page's place, up to the end of its body. It also waits for
+//! each that is left at the last moment, which would otherwise count as unanswered although a page may have been served.
 
 use std::ops::Range;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 use std::time::Duration;
 
+use axum::BoxError;
+use axum::body::{Body, Bytes, HttpBody};
 use axum::http::Response;
 use futures_util::future::BoxFuture;
+use http_body_util::BodyExt as _;
+use hyper::body::{Frame, SizeHint};
 use monitor::Errand;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout_at};
 
+use super::relayed::Relayed;
 use crate::attempts::{Attempt, Reading, patience, time_limit};
+use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::node::Node;
 use crate::upstream::UpstreamBody;
 
-type Answer = Result<Response<UpstreamBody>, Failure>;
+/// The longest response to a booking. A confirmation has less than a kilobyte.
+const CONFIRMATION_LIMIT_BYTES: usize = 1 << 20;
+
+type Answer<B> = Result<Response<B>, Failure>;
 
 /// What is counted of a call; nothing for most.
-#[derive(Default)]
 pub struct Watch {
     pub attempt: Option<Attempt>,
     pub reading: Option<Reading>,
+    /// Only a call that a page may repeat at another node before it has timed out has one.
+    deputy: Option<Deputy>,
 }
 
 impl Watch {
-    /// Returns whether a page may repeat the call at another node before it has timed out.
-    pub fn is_repeatable(&self) -> bool {
-        self.reading.is_some() || self.attempt.as_ref().is_some_and(Attempt::has_key)
+    pub fn new(attempt: Option<Attempt>, reading: Option<Reading>, node: &Node, page_timeout: Duration) -> Self {
+        let errand = match (&reading, &attempt) {
+            (Some(reading), _) => Some(Errand::Before(reading.step())),
+            (None, Some(attempt)) if attempt.has_key() => Some(Errand::Booking),
+            _ => None,
+        };
+        Self { attempt, reading, deputy: errand.map(|errand| Deputy::new(node, errand, page_timeout)) }
     }
 
-    /// Waits for the `answer` of a node. If this is dropped early, the waiting may go on in the background.
-    pub async fn follow(&mut self, node: &Node, answer: BoxFuture<'static, Answer>, page_timeout: Duration) -> Answer {
-        let now = Instant::now();
-        let last_moment = now + patience(page_timeout)..now + time_limit(page_timeout);
-        let errand = self.reading.as_ref().map_or(Errand::Booking, |reading| Errand::Before(reading.step()));
-        let mut waiting = Waiting { watch: self, is_following: &node.following[&errand], last_moment, answer: None };
-        let result = waiting.answer.insert(answer).await;
-        waiting.answer = None;
-        result
+    /// Returns whether the gateway may go on waiting when the client has left.
+    pub const fn has_deputy(&self) -> bool {
+        self.deputy.is_some()
+    }
+
+    /// Waits for the head of a response. If this is dropped early, the waiting may go on in the background.
+    pub async fn await_head(&mut self, answer: BoxFuture<'static, Answer<UpstreamBody>>) -> Answer<UpstreamBody> {
+        self.follow(answer, |mut watch, response| {
+            Box::pin(async move {
+                let (head, body) = response.into_parts();
+                if let Some(reading) = &mut watch.reading {
+                    reading.hear(head.status, &head.headers);
+                }
+                let body = Relayed::new(body, None, watch.reading.take());
+                if watch.attempt.is_some() {
+                    watch.end_with(whole(Response::from_parts(head, Body::new(body))).await);
+                } else {
+                    drain(body).await;
+                }
+            })
+        })
+        .await
+    }
+
+    /// Waits in the same way for the body of the response to a booking.
+    pub async fn await_confirmation(&mut self, response: Response<Body>) -> Answer<Bytes> {
+        self.follow(Box::pin(whole(response)), |watch, response| Box::pin(async { watch.end_with(Ok(response)) })).await
+    }
+
+    /// Returns the body of any other response, which takes the reading over.
+    pub fn relay(&mut self, body: Relayed) -> Body {
+        match self.deputy.take_if(|_| self.attempt.is_none()) {
+            Some(deputy) => Body::new(Followed { body: Some(body), deputy }),
+            None => Body::new(body),
+        }
     }
 
     /// Takes the response, and its `body` if that has been waited for.
-    pub fn end<Body>(self, response: &Response<Body>, body: &[u8]) {
+    pub fn end<B>(self, response: &Response<B>, body: &[u8]) {
         if let Some(attempt) = self.attempt {
             attempt.end(response, body);
         }
@@ -54,57 +96,160 @@ impl Watch {
             reading.hear(response.status(), response.headers());
         }
     }
+
+    fn end_with(self, answer: Answer<Bytes>) {
+        match answer {
+            Ok(response) => self.end(&response, response.body()),
+            Err(failure) => self.end(&failure.response(), &[]),
+        }
+    }
+
+    async fn follow<B: Send + 'static>(&mut self, answer: BoxFuture<'static, Answer<B>>, rest: Rest<B>) -> Answer<B> {
+        let mut waiting = Waiting { watch: self, answer: None, rest };
+        let result = waiting.answer.insert(answer).await;
+        waiting.answer = None;
+        result
+    }
 }
 
-struct Waiting<'a> {
-    watch: &'a mut Watch,
-    is_following: &'a Arc<tokio::sync::Mutex<()>>,
+/// Waits for one call in the place of its client.
+struct Deputy {
+    /// Locked while another call of the same errand is waited for.
+    is_following: Arc<tokio::sync::Mutex<()>>,
     /// At its end, the call counts as unanswered.
     last_moment: Range<Instant>,
-    /// `None` once it has arrived.
-    answer: Option<BoxFuture<'static, Answer>>,
 }
 
-impl Drop for Waiting<'_> {
-    fn drop(&mut self) {
-        let due = self.last_moment.end;
-        let Some(answer) = self.answer.take().filter(|_| Instant::now() < due) else { return };
+impl Deputy {
+    fn new(node: &Node, errand: Errand, page_timeout: Duration) -> Self {
+        let now = Instant::now();
+        let last_moment = now + patience(page_timeout)..now + time_limit(page_timeout);
+        Self { is_following: node.following[&errand].clone(), last_moment }
+    }
+
+    /// Runs the future that `wait` returns in the background, if it is this call's turn.
+    fn take_over<F: Future<Output = ()> + Send + 'static>(&self, wait: impl FnOnce() -> F) {
+        let (now, due) = (Instant::now(), self.last_moment.end);
         let Ok(runtime) = Handle::try_current() else { return };
         let turn = self.is_following.clone().try_lock_owned().ok();
-        if turn.is_none() && Instant::now() < self.last_moment.start {
+        if now >= due || (turn.is_none() && now < self.last_moment.start) {
             return;
         }
 
-        let mut watch = std::mem::take(self.watch);
-        if let Some(attempt) = &mut watch.attempt {
-            attempt.note_leaving();
-        }
-        if let Some(reading) = &mut watch.reading {
-            reading.note_leaving();
-        }
+        let wait = wait();
         runtime.spawn(async move {
-            match timeout_at(due, answer).await {
-                Ok(Ok(response)) => watch.end(&response, &[]),
-                Ok(Err(failure)) => watch.end(&failure.response(), &[]),
-                Err(_) => drop(watch),
-            }
+            // What is still open then is counted when it is dropped.
+            let _ = timeout_at(due, wait).await;
             drop(turn);
         });
     }
 }
 
+/// What remains to be done with a response whose client has left.
+type Rest<B> = fn(Watch, Response<B>) -> BoxFuture<'static, ()>;
+
+struct Waiting<'a, B: Send + 'static> {
+    watch: &'a mut Watch,
+    /// `None` once it has arrived.
+    answer: Option<BoxFuture<'static, Answer<B>>>,
+    rest: Rest<B>,
+}
+
+impl<B: Send + 'static> Drop for Waiting<'_, B> {
+    fn drop(&mut self) {
+        let Some(answer) = self.answer.take() else { return };
+        let Some(deputy) = self.watch.deputy.take() else { return };
+        deputy.take_over(|| {
+            let mut watch =
+                Watch { attempt: self.watch.attempt.take(), reading: self.watch.reading.take(), deputy: None };
+            if let Some(attempt) = &mut watch.attempt {
+                attempt.note_leaving();
+            }
+            if let Some(reading) = &mut watch.reading {
+                reading.note_leaving();
+            }
+
+            let rest = self.rest;
+            async move {
+                match answer.await {
+                    Ok(response) => rest(watch, response).await,
+                    Err(failure) => watch.end_with(Err(failure)),
+                }
+            }
+        });
+    }
+}
+
+/// The body of a read on its way to the client.
+struct Followed {
+    /// `None` once it is dropped.
+    body: Option<Relayed>,
+    deputy: Deputy,
+}
+
+impl HttpBody for Followed {
+    type Data = Bytes;
+    type Error = BoxError;
+
+    fn poll_frame(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, BoxError>>> {
+        self.body.as_mut().map_or(Poll::Ready(None), |body| Pin::new(body).poll_frame(context))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.as_ref().is_none_or(Relayed::is_end_stream)
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.as_ref().map(Relayed::size_hint).unwrap_or_default()
+    }
+}
+
+impl Drop for Followed {
+    fn drop(&mut self) {
+        let Some(mut body) = self.body.take().filter(Relayed::keeps_reading_waiting) else { return };
+        self.deputy.take_over(|| {
+            body.note_leaving();
+            drain(body)
+        });
+    }
+}
+
+/// Reads a body that nobody wants any more, so that its reading learns how it ends.
+async fn drain(mut body: Relayed) {
+    while let Some(Ok(_)) = body.frame().await {}
+}
+
+/// Waits for the end of a body. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
+///
+/// With `axum::body::to_bytes`, a booking takes 1 to 4% more processor time.
+async fn whole(response: Response<Body>) -> Answer<Bytes> {
+    let broken = || Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() };
+    let (head, mut body) = response.into_parts();
+    let mut whole = Vec::new();
+    while !body.is_end_stream()
+        && let Some(frame) = body.frame().await
+    {
+        whole.extend_from_slice(&frame.map_err(|_| broken())?.into_data().unwrap_or_default());
+        if whole.len() > CONFIRMATION_LIMIT_BYTES {
+            return Err(broken());
+        }
+    }
+    Ok(Response::from_parts(head, Bytes::from(whole)))
+}
+
 #[cfg(test)]
 mod tests {
+    use std::convert::Infallible;
+
     use axum::Router;
-    use axum::body::Bytes;
     use axum::http::Request;
-    use futures_util::FutureExt as _;
-    use monitor::{Read, ReadOutcome, Step};
+    use futures_util::{FutureExt as _, StreamExt as _, stream};
+    use monitor::{Outcome, Read, ReadOutcome, Step};
     use tokio::sync::{Notify, oneshot};
     use tokio::time::timeout;
 
     use super::*;
-    use crate::gateway::Target;
+    use crate::gateway::{Gateway, Target};
     use crate::locked;
     use crate::testing::{VISITOR, configuration, gateway, nodes, serve};
 
@@ -115,8 +260,9 @@ mod tests {
         let _other = node.following[&Errand::Booking].lock().await;
         let leave = async |after_ms, page_timeout| {
             let (sender, answer) = oneshot::channel();
-            let mut watch = Watch::default();
-            let call = watch.follow(&node, answer.map(Result::unwrap).boxed(), page_timeout);
+            let deputy = Some(Deputy::new(&node, Errand::Booking, page_timeout));
+            let mut watch = Watch { attempt: None, reading: None, deputy };
+            let call = watch.await_head(answer.map(Result::unwrap).boxed());
             assert!(timeout(Duration::from_millis(after_ms), call).await.is_err());
             sender
         };
@@ -153,6 +299,60 @@ mod tests {
 
             let _ended = gateway.nodes[0].following[&Errand::load(Read::Departures)].lock().await;
             assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Step::Load(Read::Departures), outcome)]);
+        }
+    }
+
+    /// Returns a gateway whose node sends the head of each response at once, and the end of its body when that is notified.
+    async fn before_stalling_node() -> (Gateway, Arc<Notify>) {
+        let may_end = Arc::new(Notify::new());
+        let signal = may_end.clone();
+        let node = Router::new().fallback(async move || {
+            let end = async move {
+                signal.notified().await;
+                "]"
+            };
+            Body::from_stream(stream::iter(["["]).chain(stream::once(end)).map(Ok::<_, Infallible>))
+        });
+        let mut configuration = configuration(&serve(node).await, "");
+        configuration.request_timeout = Duration::from_secs(2);
+        (gateway(&configuration), may_end)
+    }
+
+    /// Regression test: two nodes at which the lists stalled stayed healthy, and "one may fail" was false.
+    #[tokio::test]
+    async fn a_read_that_is_left_in_the_middle_of_its_body_counts_as_what_the_node_makes_of_it() {
+        for (ends, outcome) in [(true, ReadOutcome::Served), (false, ReadOutcome::Unanswered)] {
+            let (gateway, may_end) = before_stalling_node().await;
+            let target = Target::Node { index: 0, call: "/api/integrated/vehicles" };
+            let head = Request::new(()).into_parts().0;
+            let mut body = gateway.answer(target, head, Bytes::new(), VISITOR, None).await.into_body();
+            assert!(body.frame().await.is_some() && body.frame().now_or_never().is_none());
+            drop(body);
+            if ends {
+                may_end.notify_one();
+            }
+
+            let _ended = gateway.nodes[0].following[&Errand::load(Read::Departures)].lock().await;
+            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Step::Load(Read::Departures), outcome)]);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_booking_with_a_key_that_is_left_before_the_end_of_its_confirmation_counts_as_what_the_node_makes_of_it()
+    {
+        for (ends, outcome) in [(true, Outcome::Succeeded), (false, Outcome::Unanswered)] {
+            let (gateway, may_end) = before_stalling_node().await;
+            let target = Target::Node { index: 0, call: "/reservations/" };
+            let head = Request::post("/").header("idempotency-key", "k").body(()).unwrap().into_parts().0;
+            let call = gateway.answer(target, head, Bytes::new(), VISITOR, None);
+            assert!(timeout(Duration::from_millis(200), call).await.is_err());
+            if ends {
+                may_end.notify_one();
+            }
+
+            let _ended = gateway.nodes[0].following[&Errand::Booking].lock().await;
+            let outcomes: Vec<_> = locked(&gateway.nodes[0].attempts).attempts.iter().map(|one| one.outcome).collect();
+            assert_eq!(outcomes, [outcome]);
         }
     }
 }
