@@ -81,6 +81,23 @@ texts! {
         may_miss_leader: Template<1> =
             t("Cette page ne peut pas savoir si toutes les passerelles atteignent le {0}, et certains nœuds ne transmettent pas les réservations\u{a0}: elles peuvent s’arrêter."),
             t("This page cannot tell whether every gateway reaches {0}, and not every node forwards bookings, so they may stop.");
+        /// Begins a sentence. Value: the nodes with the article that French requires.
+        bad_successors: Counted<1> =
+            Counted {
+                one: t("{0} a un problème et pourrait devenir leader\u{a0}: les réservations seraient alors lentes, ou échoueraient."),
+                many: t("{0} ont des problèmes, et l’un d’eux pourrait devenir leader\u{a0}: les réservations seraient alors lentes, ou échoueraient."),
+            },
+            Counted {
+                one: t("{0} has a problem and may become the leader. Bookings would then be slow, or fail."),
+                many: t("{0} have problems, and one of them may become the leader. Bookings would then be slow, or fail."),
+            };
+        choose_successor =
+            "Choisissez d’abord «\u{a0}Remplacer le leader\u{a0}» sur la page Cluster.",
+            "First select “Replace the leader” on the page Cluster.";
+        /// Begins a sentence.
+        slow_leader: Template<1> =
+            t("Le {0} est lent. Tant qu’il sera leader, toutes les réservations peuvent l’être aussi."),
+            t("{0} is slow. While it leads, all bookings may be slow too.");
         cannot_lead_title: Template<1> = t("Le {0} ne peut plus devenir leader"), t("{0} can no longer become the leader");
         none_to_spare =
             "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations peuvent s’interrompre.",

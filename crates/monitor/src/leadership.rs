@@ -5,6 +5,7 @@ use failover::Timestamp;
 use crate::diagnosis::Diagnosis;
 use crate::policy::CLAIM_HOLDS;
 use crate::usability::Usability;
+use crate::ways::may_be_elected;
 use crate::{Bookings, Fault, Key, Status};
 
 /// Two nodes claim to be the leader. The one with the newer term is.
@@ -174,14 +175,31 @@ impl Status {
         self.nodes.iter().filter(|node| node.answers()).all(|node| node.forwards_writes == Some(true))
     }
 
+    /// Returns whether bookings may be slow or fail while this node leads. Every booking waits for the leader.
+    pub fn would_lead_badly(&self, node: usize) -> bool {
+        self.nodes.get(node).is_some_and(|state| state.is_slow() || self.usability(node) < Usability::Usable)
+    }
+
+    /// Returns the nodes that would lead badly, and that the cluster may choose by itself if `node` gives the lead up.
+    pub fn bad_successors_of(&self, node: usize) -> Vec<usize> {
+        if self.leading() != Some(node) {
+            return Vec::new();
+        }
+        let candidates = self.nodes_where(|other| may_be_elected(other) && !other.is_learner);
+        candidates.into_iter().filter(|other| *other != node && self.would_lead_badly(*other)).collect()
+    }
+
     /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.
-    /// One that every gateway can use is preferred.
+    /// One that every gateway can use is preferred, and then one that is not slow.
     ///
     /// # Errors
     /// Returns the reason if none can.
     pub fn successor(&self, candidates: &[usize]) -> Result<usize, Obstacle> {
         let able = candidates.iter().copied().filter(|node| self.can_lead(*node).is_ok());
-        let rank = |node: &usize| (self.nodes[*node].is_unusable_somewhere, self.nodes[*node].lag.unwrap_or(u64::MAX));
+        let rank = |node: &usize| {
+            let node = &self.nodes[*node];
+            (node.is_unusable_somewhere, node.is_slow(), node.lag.unwrap_or(u64::MAX))
+        };
         if let Some(best) = able.min_by_key(rank) {
             return Ok(best);
         }

@@ -130,6 +130,11 @@ impl NodeStatus {
         self.lag > Some(TRAILING_ENTRIES)
     }
 
+    /// Returns whether it is slow, in maintenance or not.
+    pub(crate) fn is_slow(&self) -> bool {
+        self.problems.iter().chain(&self.excused).any(|problem| matches!(problem.key, Key::Slow(_)))
+    }
+
     /// Returns whether it belongs to this cluster, and answers the observer.
     pub(crate) fn answers(&self) -> bool {
         self.is_member && self.contact.answers()

@@ -21,7 +21,7 @@ impl Status {
         let problems = || node.problems.iter().chain(&node.excused);
         let is_slowness = |problem: &Problem| matches!(problem.key, Key::Slow(_));
 
-        let answers_all = node.answers() && (node.contact.answers_well() || problems().any(is_slowness));
+        let answers_all = node.answers() && (node.contact.answers_well() || node.is_slow());
         if !answers_all || fails_own_calls(index, self) {
             return Usability::None;
         }

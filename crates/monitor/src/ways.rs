@@ -54,7 +54,7 @@ impl Status {
 }
 
 /// One that is cut off may be so from this leader alone, and one that keeps failing is expected back.
-fn may_be_elected(node: &NodeStatus) -> bool {
+pub(crate) fn may_be_elected(node: &NodeStatus) -> bool {
     let is_unstable = node.problems.iter().chain(&node.excused).any(|problem| matches!(problem.key, Key::Unstable(_)));
     node.is_member && (!node.is_gone() || is_unstable)
 }

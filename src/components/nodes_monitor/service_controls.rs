@@ -265,14 +265,14 @@ impl ServiceControls {
         let is_majority_untold =
             move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
         let for_travellers = move || {
-            if asked.get().is_some_and(|asked| self.operator.status().needs.stand_ins.contains(&asked.index)) {
-                maintenance().has_stood_in.sentence([&name()])
-            } else if self.operator.may_have_unknown_needs() {
-                maintenance().may_be_noticed.to_owned()
-            } else {
-                maintenance().unnoticed.to_owned()
-            }
+            let lacks_record = self.operator.may_have_unknown_needs();
+            asked
+                .get()
+                .map(|asked| for_travellers(asked.index, &self.operator.status(), lacks_record))
+                .unwrap_or_default()
         };
+        let successors =
+            move || bad_successors(asked.get().filter(|asked| asked.takes_out)?.index, &self.operator.status());
         let risk = move || match spare.get() {
             Some(count @ 1..) if !is_majority_untold() => maintenance().to_spare.of(count).number(count as u64),
             _ => maintenance().none_to_spare.to_owned(),
@@ -291,6 +291,7 @@ impl ServiceControls {
                 </code>
             </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
+            <p hidden=move || successors().is_none()>{successors}</p>
             <p hidden=move || !takes_out() || !is_majority_untold()>{move || maintenance().untold}</p>
         };
         let refusal = view! {
@@ -346,6 +347,26 @@ impl ServiceControls {
     }
 }
 
+/// Returns what travellers notice when the node at `index` is taken out of service.
+fn for_travellers(index: usize, status: &monitor::Status, may_have_unknown_needs: bool) -> String {
+    let text = maintenance();
+    let stood_in = status.needs.stand_ins.contains(&index).then(|| text.has_stood_in.sentence([&node_name(index)]));
+    let unknown = || may_have_unknown_needs.then(|| text.may_be_noticed.to_owned());
+    let mut warnings: Vec<String> = stood_in.or_else(unknown).into_iter().collect();
+    if let Some(warning) = bad_successors(index, status) {
+        warnings.push(warning);
+        let can_take_over = |other: usize| status.can_lead(other).is_ok() && !status.would_lead_badly(other);
+        warnings.extend((0..status.nodes.len()).any(can_take_over).then(|| text.choose_successor.to_owned()));
+    }
+    if warnings.is_empty() { text.unnoticed.to_owned() } else { warnings.join(" ") }
+}
+
+/// Returns a warning if the node at `index` leads, and the cluster may choose a bad leader in its place.
+fn bad_successors(index: usize, status: &monitor::Status) -> Option<String> {
+    let bad = status.bad_successors_of(index);
+    (!bad.is_empty()).then(|| maintenance().bad_successors.of(bad.len()).sentence([&with_article(&bad)]))
+}
+
 /// Returns why the node at `index` is kept while bookings fail, and what else can be tried.
 fn until_bookings_work(index: usize, status: &monitor::Status) -> String {
     let text = maintenance();
@@ -353,4 +374,28 @@ fn until_bookings_work(index: usize, status: &monitor::Status) -> String {
         return format!("{} {}", text.until_bookings_work, text.try_other_leader);
     }
     text.until_bookings_work.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Fault, Key};
+
+    use super::*;
+    use crate::operator::examples::{changed, english, problem, well};
+
+    /// Regression test: "Travellers notice nothing", and a slow node took over.
+    #[test]
+    fn taking_the_leader_out_warns_of_a_slow_node_that_may_take_over() {
+        let slow = problem(Key::Slow(2), Fault::Slow(Duration::from_millis(900)));
+        let status = changed(well(5), |status| status.nodes[2].problems.push(slow));
+        let leader = status.leading().unwrap();
+        let said = |index, status: &monitor::Status| english(|| for_travellers(index, status, false));
+
+        assert_eq!([said(leader, &well(5)), said(2, &status)], ["Travellers notice nothing."; 2]);
+        assert_eq!(
+            said(leader, &status),
+            "Node 2 has a problem and may become the leader. Bookings would then be slow, or fail. \
+             First select “Replace the leader” on the page Cluster."
+        );
+    }
 }

@@ -279,13 +279,16 @@ fn reason(text: &ClusterText, refusal: Refusal) -> String {
     .to_owned()
 }
 
-/// Returns why bookings may not go on once `target` leads, although nothing is known against it.
+/// Returns why bookings may suffer once `target` leads, although nothing rules it out.
 fn doubt(target: usize, status: &Status, may_have_unknown_needs: bool) -> Option<String> {
     if let Some(leader) = status.leading().filter(|leader| status.needs.stand_ins.contains(leader)) {
         return Some(maintenance().has_stood_in.sentence([&node_name(leader)]));
     }
-    let may_miss_it = may_have_unknown_needs && !status.do_all_forward();
-    may_miss_it.then(|| maintenance().may_miss_leader.fill([&node_name(target)]))
+    if may_have_unknown_needs && !status.do_all_forward() {
+        return Some(maintenance().may_miss_leader.fill([&node_name(target)]));
+    }
+    // A node that would lead badly for any other reason is refused.
+    status.would_lead_badly(target).then(|| maintenance().slow_leader.sentence([&node_name(target)]))
 }
 
 /// Renders the confirmation, which states the cost of the change. It gives way to a refusal while something stands against that.
@@ -354,9 +357,11 @@ fn question(control: LeadershipControl) -> impl IntoView {
 
 #[cfg(test)]
 mod tests {
+    use monitor::{Fault, Key};
+
     use super::*;
     use crate::i18n::{Lang, speaking};
-    use crate::operator::examples::{changed, well};
+    use crate::operator::examples::{changed, problem, well};
 
     fn in_english(words: impl Fn() -> String) -> String {
         speaking(Lang::En, words).replace('\u{a0}', " ")
@@ -416,6 +421,14 @@ mod tests {
 
         let relied_on = changed(well(3), |status| status.needs.stand_ins = [0].into());
         assert!(said(&relied_on, false).starts_with("Node 0 has served travellers"));
+    }
+
+    #[test]
+    fn the_confirmation_warns_of_a_slow_node() {
+        let slow = problem(Key::Slow(1), Fault::Slow(Duration::from_millis(900)));
+        let status = changed(well(5), |status| status.nodes[1].problems.push(slow));
+        assert!(in_english(|| doubt(1, &status, false).unwrap_or_default()).starts_with("Node 1 is slow."));
+        assert_eq!(doubt(2, &status, false), None);
     }
 
     #[test]

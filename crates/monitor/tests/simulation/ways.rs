@@ -320,6 +320,21 @@ fn the_leader_of_three_nodes_can_be_replaced_if_it_alone_has_a_problem() {
     }
 }
 
+/// Regression test: "Travellers notice nothing", and a slow node took over.
+#[test]
+fn a_node_that_is_slow_or_unusable_is_known_as_a_bad_successor_and_chosen_last() {
+    for (defect, bad) in [(Late, &[1][..]), (Erring, &[1]), (Hidden, &[1]), (Killed, &[])] {
+        let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+        page.cluster.forwarders = (0..5).collect();
+        page.cluster.defects.push((1, defect));
+        page.pass(40);
+
+        assert_eq!(page.status().bad_successors_of(0), bad, "{defect:?}");
+        assert!(page.status().bad_successors_of(2).is_empty(), "a follower has no successor");
+        assert_eq!(page.status().successor(&[1, 2]), Ok(2), "{defect:?}");
+    }
+}
+
 /// Regression test: the only node that forwarded bookings was cut off, and counted as the way to a leader that a gateway missed.
 #[test]
 fn a_node_that_is_cut_off_forwards_no_bookings_to_the_next_leader() {
