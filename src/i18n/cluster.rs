@@ -169,8 +169,8 @@ texts! {
         relieve_title: Template<1> = t("Remplacer le {0} comme leader\u{a0}?"), t("Replace {0} as the leader?");
         /// Value: the next leader.
         relieved_by: Template<1> =
-            t("Le {0} devient leader\u{a0}: des nœuds qui le peuvent, c’est le plus à jour."),
-            t("{0} becomes the leader: of the nodes that can, it is the most up to date.");
+            t("Le {0} devient leader\u{a0}: des nœuds qui le peuvent, c’est le mieux placé."),
+            t("{0} becomes the leader: of the nodes that can, it is the best suited.");
         /// Value: the number of further failures that the cluster would tolerate.
         stop_leaves: Counted<1> =
             Counted {

@@ -264,13 +264,9 @@ impl ServiceControls {
         };
         let is_majority_untold =
             move || self.operator.status().is_majority_untold(asked.get().map(|asked| asked.index));
-        let for_travellers = move || {
-            let lacks_record = self.operator.may_have_unknown_needs();
-            asked
-                .get()
-                .map(|asked| for_travellers(asked.index, &self.operator.status(), lacks_record))
-                .unwrap_or_default()
-        };
+        let warning = Memo::new(move |_| {
+            warning_for_travellers(asked.get()?.index, &self.operator.status(), self.operator.may_have_unknown_needs())
+        });
         let successors =
             move || bad_successors(asked.get().filter(|asked| asked.takes_out)?.index, &self.operator.status());
         let risk = move || match spare.get() {
@@ -291,7 +287,7 @@ impl ServiceControls {
                 </code>
             </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
-            <p hidden=move || successors().is_none()>{successors}</p>
+            <p class="dialog-warning" hidden=move || successors().is_none()>{successors}</p>
             <p hidden=move || !takes_out() || !is_majority_untold()>{move || maintenance().untold}</p>
         };
         let refusal = view! {
@@ -308,7 +304,10 @@ impl ServiceControls {
                 no=Signal::derive(move || maintenance().cancel)
                 yes=Signal::derive(move || maintenance().accept)
             >
-                <p>{move || format!("{} {}", maintenance().effect.fill([&name()]), for_travellers())}</p>
+                <p>{move || maintenance().effect.fill([&name()])}</p>
+                <p class:dialog-warning=move || warning.read().is_some()>
+                    {move || warning.get().unwrap_or_else(|| maintenance().unnoticed.to_owned())}
+                </p>
                 <p>{risk}</p>
                 <Field
                     id="maintenance-reason"
@@ -347,8 +346,8 @@ impl ServiceControls {
     }
 }
 
-/// Returns what travellers notice when the node at `index` is taken out of service.
-fn for_travellers(index: usize, status: &monitor::Status, may_have_unknown_needs: bool) -> String {
+/// Returns what travellers may notice when the node at `index` is taken out of service.
+fn warning_for_travellers(index: usize, status: &monitor::Status, may_have_unknown_needs: bool) -> Option<String> {
     let text = maintenance();
     let stood_in = status.needs.stand_ins.contains(&index).then(|| text.has_stood_in.sentence([&node_name(index)]));
     let unknown = || may_have_unknown_needs.then(|| text.may_be_noticed.to_owned());
@@ -358,7 +357,7 @@ fn for_travellers(index: usize, status: &monitor::Status, may_have_unknown_needs
         let can_take_over = |other: usize| status.can_lead(other).is_ok() && !status.would_lead_badly(other);
         warnings.extend((0..status.nodes.len()).any(can_take_over).then(|| text.choose_successor.to_owned()));
     }
-    if warnings.is_empty() { text.unnoticed.to_owned() } else { warnings.join(" ") }
+    (!warnings.is_empty()).then(|| warnings.join(" "))
 }
 
 /// Returns a warning if the node at `index` leads, and the cluster may choose a bad leader in its place.
@@ -389,9 +388,11 @@ mod tests {
         let slow = problem(Key::Slow(2), Fault::Slow(Duration::from_millis(900)));
         let status = changed(well(5), |status| status.nodes[2].problems.push(slow));
         let leader = status.leading().unwrap();
-        let said = |index, status: &monitor::Status| english(|| for_travellers(index, status, false));
+        let said = |index, status: &monitor::Status| {
+            english(|| warning_for_travellers(index, status, false).unwrap_or_default())
+        };
 
-        assert_eq!([said(leader, &well(5)), said(2, &status)], ["Travellers notice nothing."; 2]);
+        assert_eq!([said(leader, &well(5)), said(2, &status)], [""; 2]);
         assert_eq!(
             said(leader, &status),
             "Node 2 has a problem and may become the leader. Bookings would then be slow, or fail. \

@@ -310,7 +310,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
     };
     let doubt = move || {
         let words = doubt(asked.get()?.target, &operator.status(), operator.may_have_unknown_needs())?;
-        Some(view! { <p class="lever-doubt" data-testid="elect-doubt">{words}</p> })
+        Some(view! { <p class="dialog-warning" data-testid="elect-doubt">{words}</p> })
     };
     let cost = move || {
         let text = cluster();

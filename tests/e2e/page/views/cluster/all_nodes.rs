@@ -65,7 +65,7 @@ async fn a_transfer_names_its_cost_and_can_be_declined(browser: &Browser, leader
         &format!("Replace node {leader} as the leader?"),
         &format!("Node {leader} becomes a follower and keeps its data."),
         remainder,
-        "Node * becomes the leader: of the nodes that can, it is the most up to date.",
+        "Node * becomes the leader: of the nodes that can, it is the best suited.",
     ];
     shows(browser, "dialog[open] :is(h2, li:nth-child(-n+3))", &question).await;
     let offer =
