@@ -212,6 +212,7 @@ impl Failover {
         now: Timestamp,
     ) {
         let is_answered_or_node_needed = answer.is_some() || self.is_needed_by_calls(index);
+        let is_last_hope = self.nodes[index].probes.recheck_pending && self.reaches_only_minority();
         let Some(probe) = self.take_probe(index) else { return };
         let id = self.nodes[index].id;
 
@@ -234,6 +235,7 @@ impl Failover {
             took,
             is_attributable_to_node,
             is_answered_or_node_needed,
+            is_last_hope,
         };
         self.change_node(index, now, |node, cx| node.probe_ended(ended, cx));
 

@@ -78,6 +78,12 @@ impl Failover {
         self.nodes.get_by_id(node).is_some_and(|node| node.reported.lacks_quorum())
     }
 
+    /// Returns whether some nodes are usable, and all of those report that they have no quorum. The others may have one.
+    pub(crate) fn reaches_only_minority(&self) -> bool {
+        let mut usable = self.nodes.iter().filter(|node| node.is_usable());
+        (1..self.nodes.len()).contains(&self.summary.usable) && usable.all(|node| node.reported.lacks_quorum())
+    }
+
     /// Returns the leader according to the health reports.
     pub(crate) fn leader(&self) -> Option<usize> {
         self.summary.leader

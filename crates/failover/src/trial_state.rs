@@ -16,10 +16,12 @@
 //!
 //! A usable node gets a trial after an error (`Node::schedule_trial_after_error`).
 //!
-//! A failed probe is followed by a trial (`Node::probe_failed`) in two cases:
+//! A failed probe is followed by a trial (`Node::probe_failed`) in three cases:
 //!
 //! - The node has served despite a failed probe since its last successful one.
 //! - It is not blamed, and either something answered the probe or calls need the node (`is_needed_by_calls`).
+//! - The probe of a recheck has timed out while no usable node has a quorum. The node may only be slow, and would stay blamed
+//!   for as long as it is.
 //!
 //! If it serves that trial, its probes are *overruled* and it is healthy. Otherwise it is blamed (`Node::trial_ended`).
 

@@ -97,6 +97,10 @@ impl Failover {
             return;
         }
 
+        if !call.spec.read && self.reaches_only_minority() {
+            self.recheck_if_due(now);
+        }
+
         let Some(index) = self.choose_node(&call, now) else {
             self.handle_no_node_left(call, now);
             return;

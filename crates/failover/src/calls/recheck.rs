@@ -7,7 +7,8 @@
 //! only when no node has answered in that time.
 //!
 //! A call that the last usable node cannot serve also waits for a recheck. This is the case when that node answered with
-//! an error and the call may still be retried, or when it asked for no requests.
+//! an error and the call may still be retried, or when it asked for no requests. A write begins a recheck, without
+//! waiting for it, while no usable node has a quorum.
 
 use super::{Call, WaitingFor};
 use crate::Failover;

@@ -23,6 +23,8 @@ pub(crate) struct EndedProbe<'a> {
     pub is_attributable_to_node: bool,
     /// Something answered the probe, or calls need the node. Either may earn it a trial after a failure.
     pub is_answered_or_node_needed: bool,
+    /// A call needs the node, and no usable one has a quorum.
+    pub is_last_hope: bool,
 }
 
 impl Node {
@@ -113,8 +115,10 @@ impl Node {
         self.success_rate.probe_ended(false);
         self.maintenance.probe_failed(probe.began);
 
-        let deserves_trial =
-            self.trials.were_probes_wrong() || (probe.is_answered_or_node_needed && !self.trials.is_blamed_for_call());
+        let may_only_be_slow = probe.is_last_hope && reason == FailureReason::TimedOut;
+        let deserves_trial = may_only_be_slow
+            || self.trials.were_probes_wrong()
+            || (probe.is_answered_or_node_needed && !self.trials.is_blamed_for_call());
         if cx.trials_enabled && deserves_trial {
             self.trials.schedule(TrialReason::ProbeFailed(reason));
 

@@ -1,8 +1,11 @@
 //! The recheck: when the last usable node fails, no call fails before every node has been checked once more.
 
-use failover::{Answer, CallFailure, CallSpec, ClusterMode, Completion, Duration, Event, NodeState, Replay};
+use failover::{
+    Answer, CallFailure, CallId, CallSpec, ClusterMode, Completion, Duration, Event, HealthReport, NodeState, Replay,
+    Role,
+};
 
-use crate::world::{Behaviour, World, answered, failure, urls};
+use crate::world::{Behaviour, World, answered, failure, report, urls};
 
 /// Creates a cluster in which nodes 1 and 2 have been failed for so long that they are rarely checked. Node 0 is in
 /// use.
@@ -213,6 +216,48 @@ fn a_call_that_the_last_usable_node_asks_for_patience_goes_to_one_that_came_back
             let completion = world.run(CallSpec::READ);
             assert_eq!(world.last_path(), [0, back], "{status}");
             assert!(waited_ms(&completion) <= 400, "{:?}", completion.waited);
+        }
+    }
+}
+
+/// Lets time pass with a driver that sends the trial reads which the core asks for.
+fn advance_with_trials(world: &mut World, ms: u64) {
+    for _ in 0..ms / 50 {
+        if let Some(node) = world.core.next_trial(world.now) {
+            let call = CallId(u64::MAX - world.seen.len() as u64);
+            world.command(|core, now| core.submit_trial(call, CallSpec::READ, node, now));
+        }
+        world.advance(50);
+    }
+}
+
+/// Regression test: behind a congested line, bookings went for minutes to the one quick node, which was cut off.
+#[test]
+fn a_booking_goes_to_nodes_that_are_too_slow_for_their_checks_if_the_quick_one_has_no_quorum() {
+    let denies = Behaviour::WritesAreAnswered(Answer { status: 503, not_leader: true, ..Answer::default() });
+    // A booking without a key that hangs cannot be sent again.
+    let cases =
+        [(Behaviour::OnlyReadsAnswered, Replay::Keyed), (denies.clone(), Replay::Keyed), (denies, Replay::Once)];
+    for (cut_off, replay) in cases {
+        for (seed, after_ms) in (0..20).zip([1_300, 2_500].into_iter().cycle()) {
+            let reports = [Role::Leader, Role::Follower, Role::Follower].into_iter().zip(0..);
+            let mut world = World::reporting(reports.map(|(role, id)| Some(report(id, role, 1, 0))).collect(), seed);
+            world.core.offer_trials(true);
+            world.advance(100);
+
+            world.nodes = vec![Behaviour::Answers { after_ms }, Behaviour::Answers { after_ms }, cut_off.clone()];
+            world.reports[2] =
+                Some(HealthReport { quorum: Some(false), leader_id: None, ..report(2, Role::Candidate, 1, 0) });
+            for _ in 0..=seed / 2 {
+                world.later(CallSpec::READ);
+                advance_with_trials(&mut world, 3_000);
+            }
+
+            let call = world.submit(CallSpec::write(replay));
+            advance_with_trials(&mut world, 16_000);
+            let path = world.path(call);
+            let is_booked = answered(&world.done[&call]) && path.iter().any(|node| *node != 2);
+            assert!(is_booked, "{cut_off:?}, {replay:?}, seed {seed}: {path:?}");
         }
     }
 }
