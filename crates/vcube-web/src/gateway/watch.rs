@@ -76,6 +76,10 @@ impl Watch {
 
     /// Waits in the same way for the body of the response to a booking.
     pub async fn await_confirmation(&mut self, response: Response<Body>) -> Answer<Bytes> {
+        // Without a key, a page that misses the body looks for its reservation, and finds it.
+        if let Some(attempt) = self.attempt.take_if(|attempt| !attempt.has_key() && response.status().is_success()) {
+            attempt.end(&response, &[]);
+        }
         self.follow(Box::pin(whole(response)), |watch, response| Box::pin(async { watch.end_with(Ok(response)) })).await
     }
 
@@ -219,7 +223,7 @@ async fn drain(mut body: Relayed) {
     while let Some(Ok(_)) = body.frame().await {}
 }
 
-/// Waits for the end of a body. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
+/// Waits for the end of a body. A page repeats a booking with a key whose confirmation hangs or breaks off.
 ///
 /// With `axum::body::to_bytes`, a booking takes 1 to 4% more processor time.
 async fn whole(response: Response<Body>) -> Answer<Bytes> {
@@ -354,5 +358,23 @@ mod tests {
             let outcomes: Vec<_> = locked(&gateway.nodes[0].attempts).attempts.iter().map(|one| one.outcome).collect();
             assert_eq!(outcomes, [outcome]);
         }
+    }
+
+    /// Regression test: "Bookings are failing", while every page found its reservation at once.
+    #[tokio::test]
+    async fn a_booking_without_a_key_has_succeeded_even_if_its_confirmation_does_not_end() {
+        let (gateway, _never) = before_stalling_node().await;
+        let target = Target::Node { index: 0, call: "/reservations/" };
+        let head = Request::post("/").body(()).unwrap().into_parts().0;
+        let is_counted = async {
+            while locked(&gateway.nodes[0].attempts).attempts.is_empty() {
+                tokio::task::yield_now().await;
+            }
+        };
+        tokio::select! {
+            _ = gateway.answer(target, head, Bytes::new(), VISITOR, None) => panic!("an answer"),
+            counted = timeout(Duration::from_secs(10), is_counted) => counted.unwrap(),
+        }
+        assert_eq!(locked(&gateway.nodes[0].attempts).attempts[0].outcome, Outcome::Succeeded);
     }
 }
