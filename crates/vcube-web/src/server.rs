@@ -10,7 +10,7 @@ mod visitor;
 use std::io;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -33,6 +33,8 @@ const HEAD_LIMIT_BYTES: usize = 32 << 10;
 const GRACE: Duration = Duration::from_secs(10);
 /// The pause after the system has refused a connection, possibly because of a lack of file descriptors.
 const ACCEPT_AGAIN: Duration = Duration::from_millis(50);
+/// After this time without such a refusal, the next one is logged again.
+const LOG_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// The server of a site and its nodes.
 pub struct Server {
@@ -126,11 +128,10 @@ impl Server {
     }
 
     async fn accept(&self, listener: &TcpListener, connections: &watch::Sender<()>) {
-        let mut is_failing = false;
+        let mut failed_at: Option<Instant> = None;
         loop {
             match listener.accept().await {
                 Ok((stream, address)) => {
-                    is_failing = false;
                     let address = address.ip().to_canonical();
                     let is_proxy = self.shared.trusted_proxies.contains(address);
                     if let Some(visit) = Visit::begin(&self.shared.places, address, is_proxy) {
@@ -140,7 +141,8 @@ impl Server {
                 // The client has left before it was accepted.
                 Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => {}
                 Err(error) => {
-                    if !std::mem::replace(&mut is_failing, true) {
+                    // At the limit of open files, every connection that closes lets one more in.
+                    if failed_at.replace(Instant::now()).is_none_or(|at| at.elapsed() >= LOG_AGAIN_AFTER) {
                         tracing::error!("Connections cannot be accepted: {error}");
                     }
                     sleep(ACCEPT_AGAIN).await;
