@@ -209,9 +209,10 @@ impl History {
         if let Some(same) = same.min_by_key(|one| one.began.abs_diff(own.began)) {
             // The browser may have seen it begin while no gateway was watching, or could see it.
             let before = own.began..same.began;
-            if !before.is_empty()
-                && (!self.watched.overlaps(before.clone()) || may_be_hidden(own.kind, before, partitions))
-            {
+            let was_unchecked =
+                |node| self.watched_nodes.get(node).is_some_and(|times| !times.overlaps(before.clone()));
+            let was_unwatched = !self.watched.overlaps(before.clone()) || same.subject.iter().any(was_unchecked);
+            if !before.is_empty() && (was_unwatched || may_be_hidden(own.kind, before, partitions)) {
                 same.began = own.began;
                 same.is_beginning_unseen = own.is_beginning_unseen;
             }

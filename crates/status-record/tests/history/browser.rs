@@ -12,6 +12,13 @@ fn what_both_have_seen_is_listed_once_with_the_times_of_the_gateway_and_the_note
     assert_eq!(all[0].stored_as, Some(213_000));
 }
 
+/// Regression test: a gateway had run out of open files, and a death of 60 s was listed with 20 s.
+#[test]
+fn the_browser_dates_what_has_begun_while_the_gateway_could_not_make_its_checks() {
+    let shared = history(&[&gateway(&[(Unchecked, 200, 240), (Down, 240, 260), (Watched, 1, NOW)])]);
+    assert!(shared.with_browser(&[own((Down, 200, 260), "")]).incidents.iter().map(fact).eq([(Down, 200, 260)]));
+}
+
 #[test]
 fn the_browser_adds_its_own_network_its_notes_and_the_time_before_the_record() {
     let seen = [
