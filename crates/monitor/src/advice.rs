@@ -220,7 +220,8 @@ impl Status {
         let status = &self.nodes[node];
         // Until its absence is confirmed, another gateway may turn out to take bookings through it.
         let is_confirmed = self.problem(Key::Absent(node)).is_some_and(|absence| absence.is_confirmed);
-        let is_missed_everywhere = is_confirmed && status.elsewhere == Elsewhere::Unheard;
+        let is_missed_everywhere =
+            is_confirmed && status.elsewhere == Elsewhere::Unheard && !self.is_lost_leader_in_use;
         let remedy = match (fault, status.failure) {
             // The others elect a leader as soon as it is silent.
             (Fault::UnreachableLeader, _) if majority.can_elect && is_missed_everywhere => Remedy::Stop,

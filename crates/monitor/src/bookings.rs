@@ -439,6 +439,7 @@ impl Ledger {
         let (row, has_taken_part) = match explanation(attempt.outcome, node, status) {
             Explanation::Absence => (None, false),
             Explanation::Stop => (Some(Row::Explained), false),
+            Explanation::CutOff => (Some(Row::Unexplained), false),
             Explanation::FailingCalls if !is_blamed => (Some(Row::Explained), true),
             Explanation::FailingCalls | Explanation::None => (Some(Row::Unexplained), true),
         };

@@ -263,6 +263,13 @@ impl Monitor {
         (self.tracks.experience.has_unserved || is_alarm_pending) && !self.has_just_booked()
     }
 
+    /// The entries that a leader has taken just before it was lost may reach the others a little later.
+    fn is_written_to_unseen(&self, leader: usize) -> bool {
+        let evidence = &self.evidence[leader];
+        let settled_at = evidence.contact_since() + LOSS_SHOWS_WITHIN;
+        evidence.contact() == Contact::Lost && self.logs.has_lately_grown_after(settled_at, self.lookout.now)
+    }
+
     fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis, stop.disproved_at);
         let is_complete = !self.lookout.is_opening();
@@ -306,6 +313,8 @@ impl Monitor {
             stops_recur: self.tracks.stops_recur(),
             was_last_stop_at_gateway: self.tracks.by_gateways.as_ref().is_some_and(|all| all.was_last_stop_at_gateway),
             are_names_disputed: self.are_names_disputed,
+            is_lost_leader_in_use: diagnosis.leader.is_some_and(|leader| self.is_written_to_unseen(leader.node)),
+            is_stop_recorded: self.tracks.is_recorded(Key::Stopped),
             awaits_booking: self.awaits_booking(),
             has_unserved: self.has_unserved(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),

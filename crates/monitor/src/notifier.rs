@@ -41,6 +41,8 @@ struct Known {
     told_as: Vec<&'static str>,
     /// Of a stop: others were booking when it was last seen.
     was_way_at_fault: bool,
+    /// The gateways have had a stop while it lasted. They may see that end before the page does.
+    was_recorded: bool,
 }
 
 impl Known {
@@ -89,7 +91,8 @@ impl Notifier {
             }
 
             let known = self.see(problem, now);
-            known.was_way_at_fault = problem.key == Key::Stopped && status.is_way_at_fault;
+            known.was_recorded |= status.is_stop_recorded;
+            known.was_way_at_fault = problem.key == Key::Stopped && status.is_way_at_fault && !known.was_recorded;
             let has_to_wait =
                 is_quiet || (lacks_witness && !problem.key.is_of_bookings() && problem.key != Key::Offline);
             if !known.is_told() && !has_to_wait && known.waited(now) >= delay {
@@ -151,6 +154,7 @@ impl Notifier {
             hidden_at: Timestamp::ZERO,
             is_assumed_told: is_told,
             was_way_at_fault: false,
+            was_recorded: false,
             waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
             told_as: Vec::from_iter(is_told.then_some(problem.recorded_as.as_str())),
         });

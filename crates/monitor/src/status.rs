@@ -187,6 +187,10 @@ pub struct Status {
     pub(crate) was_last_stop_at_gateway: bool,
     /// See [`crate::Observation::NamesDisputed`].
     pub(crate) are_names_disputed: bool,
+    /// The log goes on growing although the observer has lost the leader, so somebody has a way to it.
+    pub(crate) is_lost_leader_in_use: bool,
+    /// The gateways have a stop on record.
+    pub(crate) is_stop_recorded: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
     /// See [`crate::Experience::has_unserved`].

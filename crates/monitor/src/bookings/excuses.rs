@@ -9,8 +9,10 @@ use crate::{Contact, Failing, Fault, Key, NodeStatus, Outcome, Status};
 pub enum Explanation {
     /// By the checks, nobody can book. This or another gateway may still go by a booking that preceded that.
     Stop,
-    /// Its node is away from the others, so it says nothing about bookings there.
+    /// Its node does not answer, so it says nothing about bookings at the others.
     Absence,
+    /// Its node answers, but has no majority. Travellers who find no other node cannot book.
+    CutOff,
     /// Its node fails the gateway's own calls too.
     FailingCalls,
     None,
@@ -24,8 +26,11 @@ pub fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanatio
     // Without reports, a silent node may be a leader which the others go on following.
     let may_lead = !status.reports_quorum && outcome == Outcome::Unanswered;
     let takes_part = status.nodes.get(node).is_some_and(|node| node.contact.answers()) || may_lead;
-    if !takes_part || status.problem(Key::CutOff(node)).is_some() {
+    if !takes_part {
         return Explanation::Absence;
+    }
+    if status.problem(Key::CutOff(node)).is_some() {
+        return Explanation::CutOff;
     }
 
     if fails_own_calls(node, status) { Explanation::FailingCalls } else { Explanation::None }

@@ -31,7 +31,14 @@ impl Monitor {
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
         let has_yet_to_catch_up =
             has_had_problem && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
+        // Only the followers' logs show whether anybody still writes through a leader that has fallen silent.
+        let is_silent_leader = |leader: usize| {
+            !self.evidence[leader].contact().answers() && diagnosis.peers.reached[leader] == Some(false)
+        };
+        let follows_silent_leader =
+            evidence.claim(node).leader.is_some_and(|leader| leader < self.evidence.len() && is_silent_leader(leader));
         let has_open_question = speaks_by_checks
+            || follows_silent_leader
             || evidence.has_failed_check_alone()
             || has_yet_to_catch_up
             || tracks.lagging.is_recent()

@@ -160,7 +160,9 @@ fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it
                     PeerReport { term: Some(1), leader: Some(0), quorum, size: 3, tests, ..PeerReport::default() };
                 observer.nodes[node].reply = Reply::Report(report);
                 observer.nodes[node].health.quorum = quorum;
-                observer.nodes[node].health.commit_index = Some(observer.now.as_millis());
+                if bookings == Bookings::Yes {
+                    observer.nodes[node].health.commit_index = Some(observer.now.as_millis());
+                }
             }
             observer.pass(1);
             assert!(!observer.remedies().contains(&(Remedy::Restart, vec![0])));
@@ -408,6 +410,27 @@ fn a_stop_that_the_gateways_refute_ends_as_soon_as_a_node_answers() {
     observer.pass(1);
     assert!(!observer.status().is_stopped());
     assert!(poll(&observer).is_some_and(|all_clear| all_clear.was_way_at_fault));
+}
+
+/// Regression test: the all-clear of a real stop was "This page reaches the nodes again".
+#[test]
+fn a_stop_that_the_gateways_see_end_first_was_a_real_one() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    let stop = Recorded { problems: [(Key::Stopped, observer.now)].into(), ..Recorded::default() };
+    observer.pass(15);
+    observer.monitor.handle([Observation::Recorded(Some(stop))], observer.now);
+    let mut notifier = Notifier::new(None, Timestamp::ZERO);
+    let mut poll = |observer: &Observer| notifier.poll(observer.status(), Duration::ZERO, false, observer.now);
+    poll(&observer);
+
+    let booked = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
+    let record = [Observation::Recorded(Some(Recorded::default())), Observation::Bookings(booked)];
+    observer.monitor.handle(record, observer.now);
+    poll(&observer);
+    observer.nodes.iter_mut().for_each(|node| node.failure = None);
+    observer.pass(1);
+    assert!(poll(&observer).is_some_and(|all_clear| !all_clear.ended.is_empty() && !all_clear.was_way_at_fault));
 }
 
 /// Regression test: all rows said "down" beside "Others have booked since".

@@ -163,7 +163,8 @@ impl Cluster {
             self.elect(next);
         }
 
-        let commits = self.leader().is_some();
+        // No write gets to a leader behind a firewall.
+        let commits = self.leader().is_some_and(|leader| !self.has(leader, Defect::Firewalled));
         self.logs[self.leader] += u64::from(commits);
         for node in self.nodes() {
             if !self.links(self.leader, node) {

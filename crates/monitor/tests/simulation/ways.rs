@@ -1,12 +1,15 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
-use failover::Timestamp;
+use failover::{FailureReason, Timestamp};
 use monitor::{Bookings, Member, Observation, Obstacle, Pace, ReadOutcome, Remainder, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
 use crate::gateway::Gateway;
+use crate::ledger::{failing, second};
+use crate::observer::Observer;
 use crate::page::Page;
+use crate::rules::after;
 
 /// Regression test: the leader was taken out of service as a spare, and the one follower that travellers did not reach was elected.
 #[test]
@@ -347,4 +350,37 @@ fn a_node_that_is_cut_off_forwards_no_bookings_to_the_next_leader() {
 fn a_leader_under_which_all_bookings_fail_is_no_way_to_the_next_one() {
     let defects = [(1, HiddenFrom(1)), (0, Requests(Class::Bookings, Effect::Fail, 100))];
     assert_eq!(with_two_gateways(&defects, &[0], false).status().can_lead(1), Err(Obstacle::Unusable));
+}
+
+/// Regression test: "Bookings continue" for minutes, while all pages sent theirs to the node that was cut off.
+#[test]
+fn bookings_are_failing_if_travellers_try_only_a_node_that_is_cut_off() {
+    let page = after(40, &[(2, Isolated)]);
+    let found = failing(&page, 2, 30, 1).review(second(30));
+    assert_eq!((found.failures.is_some(), found.failing_nodes.len()), (true, 0));
+}
+
+/// Regression test: the advice stopped a leader through which people were booking, at a gateway that nobody else reached.
+#[test]
+fn a_leader_that_nobody_seems_to_reach_is_not_to_be_stopped_while_its_log_grows() {
+    let mut observer = Observer::settled();
+    observer.nodes[0].failure = Some(FailureReason::TimedOut);
+    let mut remedies_after = |indexes: &mut dyn Iterator<Item = u64>| {
+        let mut given = Vec::new();
+        for index in indexes {
+            observer.nodes[1..].iter_mut().for_each(|node| node.health.commit_index = Some(index));
+            observer.nodes[1..].iter_mut().for_each(|node| node.health.last_applied = Some(index));
+            observer.let_followers_miss_leader();
+            observer.pass(1);
+            given.extend(observer.remedies().into_iter().map(|(remedy, _)| remedy));
+        }
+        given
+    };
+
+    let while_growing = remedies_after(&mut (1_001..1_040));
+    assert!(
+        !while_growing.contains(&Remedy::Stop) && while_growing.last() == Some(&Remedy::RepairLink),
+        "{while_growing:?}"
+    );
+    assert_eq!(remedies_after(&mut [1_040; 20].into_iter()).last(), Some(&Remedy::Stop));
 }
