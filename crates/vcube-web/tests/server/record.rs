@@ -66,7 +66,7 @@ async fn a_stop_by_a_frozen_node_is_dated_within_three_seconds_and_outlasts_a_ki
 
 /// Regression test: the page said "Last booking: just now" while a firewall answered every booking.
 #[tokio::test]
-async fn a_booking_that_is_answered_with_a_web_page_or_in_part_has_failed() {
+async fn a_booking_with_a_key_that_is_answered_with_a_web_page_or_in_part_has_failed() {
     let broken = async || {
         let parts = futures_util::stream::iter([Ok("{"), Err(std::io::Error::other("broken"))]);
         // The pause lets the head go out.
@@ -81,7 +81,7 @@ async fn a_booking_that_is_answered_with_a_web_page_or_in_part_has_failed() {
         let node = node(Router::new().route("/reservations/", answer)).await;
         let gateway =
             Running::start(&format!("--listen 127.0.0.1:0 --metrics-listen 127.0.0.1:0 --node http://{node}"));
-        assert_eq!(gateway.ask("POST /node/0/reservations/", &[]).await.status, status);
+        assert_eq!(gateway.ask("POST /node/0/reservations/", &[("idempotency-key", "k")]).await.status, status);
 
         let has_failed = |line: &str| line.contains("vcube_booking_attempts_total") && line.ends_with("\"failed\"} 1");
         eventually("a failed attempt", async || gateway.metrics().await.lines().any(has_failed).then_some(())).await;

@@ -26,8 +26,14 @@ async fn a_maintenance_is_confirmed_with_its_risk_and_is_listed_with_its_reason(
 async fn the_question_names_the_risk_and_can_be_declined(browser: &Browser) {
     browser.click(&row(2, " [data-testid=node-maintenance]")).await;
     let risk = "While it is stopped, bookings continue even if 1 other node fails.";
-    let question =
-        ["Take node 2 out of service?", "Everybody’s pages leave node 2.**", risk, "Cancel", "Take out of service"];
+    let question = [
+        "Take node 2 out of service?",
+        "Everybody’s pages leave node 2.**",
+        "Travellers notice nothing.",
+        risk,
+        "Cancel",
+        "Take out of service",
+    ];
     yields(browser, "dialog[open] > :is(h2, p), dialog[open] button", CONTENT, &question).await;
 
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
