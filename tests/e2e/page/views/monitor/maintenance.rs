@@ -77,7 +77,7 @@ async fn the_next_maintenance_leaves_nothing_to_spare(browser: &Browser) {
         browser,
         "dialog[open] > p",
         CONTENT,
-        &["**node 3**", "If another node fails while it is stopped, bookings may stop."],
+        &["**node 3**", "Travellers notice nothing.", "If another node fails while it is stopped, bookings may stop."],
     )
     .await;
     yields(browser, "#maintenance-reason", &visible("one.value"), &[""]).await;
