@@ -37,7 +37,6 @@ use crate::siblings::{self, Lineup, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
-use relayed::Relayed;
 use watch::Watch;
 
 /// What precedes the index of a node in the path of a call.
@@ -322,10 +321,7 @@ impl Gateway {
         if head.status.is_informational() || headers::has_unknown_coding(&head.headers) {
             return Err(Failure::Unreachable { cause: Cause::Protocol, detail: Cause::Protocol.words().into() });
         }
-        if let Some(reading) = &mut watch.reading {
-            reading.hear(head.status, &head.headers);
-        }
-        let body = Relayed::new(body, place, watch.reading.take());
+        let body = watch.hand_reading_to(body, &head, place);
         let body = if headers::is_event_stream(&head.headers) { body.until(self.closing.clone()) } else { body };
         headers::for_client(&mut head.headers);
         let mut response = Response::new(watch.relay(body));

@@ -13,6 +13,7 @@ use std::time::Duration;
 use axum::BoxError;
 use axum::body::{Body, Bytes, HttpBody};
 use axum::http::Response;
+use axum::http::response::Parts;
 use futures_util::future::BoxFuture;
 use http_body_util::BodyExt as _;
 use hyper::body::{Frame, SizeHint};
@@ -25,6 +26,7 @@ use crate::attempts::{Attempt, Reading, patience, time_limit};
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::node::Node;
+use crate::server::places::Place;
 use crate::upstream::UpstreamBody;
 
 /// The longest response to a booking. A confirmation has less than a kilobyte.
@@ -35,7 +37,7 @@ type Answer<B> = Result<Response<B>, Failure>;
 /// What is counted of a call; nothing for most.
 pub struct Watch {
     pub attempt: Option<Attempt>,
-    pub reading: Option<Reading>,
+    reading: Option<Reading>,
     /// Only a call that a page may repeat at another node before it has timed out has one.
     deputy: Option<Deputy>,
 }
@@ -60,10 +62,7 @@ impl Watch {
         self.follow(answer, |mut watch, response| {
             Box::pin(async move {
                 let (head, body) = response.into_parts();
-                if let Some(reading) = &mut watch.reading {
-                    reading.hear(head.status, &head.headers);
-                }
-                let body = Relayed::new(body, None, watch.reading.take());
+                let body = watch.hand_reading_to(body, &head, None);
                 if watch.attempt.is_some() {
                     watch.end_with(whole(Response::from_parts(head, Body::new(body))).await);
                 } else {
@@ -72,6 +71,14 @@ impl Watch {
             })
         })
         .await
+    }
+
+    /// Shows the reading the `head` of a response, and leaves the rest to its body.
+    pub fn hand_reading_to(&mut self, body: UpstreamBody, head: &Parts, place: Option<Place>) -> Relayed {
+        if let Some(reading) = &mut self.reading {
+            reading.hear(head.status, &head.headers);
+        }
+        Relayed::new(body, place, self.reading.take())
     }
 
     /// Waits in the same way for the body of the response to a booking.
