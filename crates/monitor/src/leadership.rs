@@ -5,7 +5,6 @@ use failover::Timestamp;
 use crate::diagnosis::Diagnosis;
 use crate::policy::CLAIM_HOLDS;
 use crate::usability::Usability;
-use crate::ways::may_be_elected;
 use crate::{Bookings, Fault, Key, Status};
 
 /// Two nodes claim to be the leader. The one with the newer term is.
@@ -185,8 +184,8 @@ impl Status {
         if self.leading() != Some(node) {
             return Vec::new();
         }
-        let candidates = self.nodes_where(|other| may_be_elected(other) && !other.is_learner);
-        candidates.into_iter().filter(|other| *other != node && self.would_lead_badly(*other)).collect()
+        let voters = self.possible_successors(node).filter(|other| !self.nodes[*other].is_learner);
+        voters.filter(|other| self.would_lead_badly(*other)).collect()
     }
 
     /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.

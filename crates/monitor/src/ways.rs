@@ -19,8 +19,7 @@ impl Status {
         };
         let is_usable = |node: usize| self.usability(node) >= Usability::Usable;
         let followers = || (0..self.nodes.len()).filter(|node| *node != leader && self.nodes[*node].votes);
-        let candidates = self.nodes_where(may_be_elected).into_iter().filter(|node| *node != leader);
-        let unusable: BTreeSet<usize> = candidates.filter(|node| !is_usable(*node)).collect();
+        let unusable: BTreeSet<usize> = self.possible_successors(leader).filter(|node| !is_usable(*node)).collect();
         let may_elect_unusable = self.unlisted_in_doubt() > 0 || !unusable.is_empty();
         if is_usable(leader) && !may_elect_unusable {
             return ReliedOn::new();
@@ -46,6 +45,11 @@ impl Status {
         self.ways_to_leader.iter().filter(|group| group.len() == 1).flatten().copied().collect()
     }
 
+    /// Returns the nodes that Raft may elect after `leader`, at once or when they have been promoted.
+    pub(crate) fn possible_successors(&self, leader: usize) -> impl Iterator<Item = usize> + use<> {
+        self.nodes_where(may_be_elected).into_iter().filter(move |node| *node != leader)
+    }
+
     /// Returns the peers to which the link of a node cannot be counted on.
     fn parted_from(&self, node: usize) -> impl Iterator<Item = usize> {
         let own = self.unsound_links().filter(move |(one, other)| [*one, *other].contains(&node));
@@ -54,7 +58,7 @@ impl Status {
 }
 
 /// One that is cut off may be so from this leader alone, and one that keeps failing is expected back.
-pub(crate) fn may_be_elected(node: &NodeStatus) -> bool {
+fn may_be_elected(node: &NodeStatus) -> bool {
     let is_unstable = node.problems.iter().chain(&node.excused).any(|problem| matches!(problem.key, Key::Unstable(_)));
     node.is_member && (!node.is_gone() || is_unstable)
 }

@@ -328,7 +328,6 @@ fn the_leader_of_three_nodes_can_be_replaced_if_it_alone_has_a_problem() {
 fn a_node_that_is_slow_or_unusable_is_known_as_a_bad_successor_and_chosen_last() {
     for (defect, bad) in [(Late, &[1][..]), (Erring, &[1]), (Hidden, &[1]), (Killed, &[])] {
         let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
-        page.cluster.forwarders = (0..5).collect();
         page.cluster.defects.push((1, defect));
         page.pass(40);
 
