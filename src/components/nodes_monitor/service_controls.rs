@@ -267,8 +267,9 @@ impl ServiceControls {
         let warning = Memo::new(move |_| {
             warning_for_travellers(asked.get()?.index, &self.operator.status(), self.operator.may_have_unknown_needs())
         });
-        let successors =
-            move || bad_successors(asked.get().filter(|asked| asked.takes_out)?.index, &self.operator.status());
+        let successors = Memo::new(move |_| {
+            bad_successors(asked.get().filter(|asked| asked.takes_out)?.index, &self.operator.status())
+        });
         let risk = move || match spare.get() {
             Some(count @ 1..) if !is_majority_untold() => maintenance().to_spare.of(count).number(count as u64),
             _ => maintenance().none_to_spare.to_owned(),
@@ -287,7 +288,7 @@ impl ServiceControls {
                 </code>
             </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
-            <p class="dialog-warning" hidden=move || successors().is_none()>{successors}</p>
+            <p class="dialog-warning" hidden=move || successors.read().is_none()>{successors}</p>
             <p hidden=move || !takes_out() || !is_majority_untold()>{move || maintenance().untold}</p>
         };
         let refusal = view! {
