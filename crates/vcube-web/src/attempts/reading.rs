@@ -17,6 +17,7 @@ use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, PROMPT_WITHIN, Tally, caller, is_
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+const CHANGES_FIELD: &[u8] = br#""changed""#;
 /// For how long in all the gateway may wait for the parts of a body. A page goes on for minutes while any arrive, but people do not.
 const BODY_MAY_TAKE: Duration = ANSWERS_WITHIN.saturating_mul(2);
 
@@ -24,6 +25,7 @@ const BODY_MAY_TAKE: Duration = ANSWERS_WITHIN.saturating_mul(2);
 pub struct Reading {
     tally: Arc<Mutex<Tally>>,
     kind: Step,
+    shape: Shape,
     /// Who asks, and for what. See [`ReadAttempt::order`].
     caller: u64,
     order: u64,
@@ -35,6 +37,16 @@ pub struct Reading {
     /// Its client has left, and the gateway waits in its place.
     is_abandoned: bool,
     phase: Phase,
+}
+
+/// What a page can use as the body of a success.
+#[derive(Clone, Copy)]
+enum Shape {
+    Object,
+    /// Pages read JSON under any media type, and `null` as an empty list.
+    List,
+    /// A backend that does not know `changedSince` sends the whole list.
+    ListOrChanges,
 }
 
 enum Phase {
@@ -49,8 +61,8 @@ enum Phase {
 struct Arrival {
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
-    /// What the body of a success may begin with, if it can be read here and has yet to show that.
-    beginnings: Option<&'static [&'static str]>,
+    /// That of the body of a success, if it can be read here and has yet to show it.
+    expected: Option<Shape>,
     /// Since when the gateway waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
     /// For how long it has waited for the earlier parts.
@@ -67,7 +79,7 @@ impl Reading {
         tally: &Arc<Mutex<Tally>>,
         page_timeout: Duration,
     ) -> Option<Self> {
-        let path = call.split('?').next()?;
+        let (path, query) = call.split_once('?').unwrap_or((call, ""));
         let kind = step(&head.method, path)?;
         if locked(tally).reads.len() >= MOST_KEPT {
             return None;
@@ -78,10 +90,11 @@ impl Reading {
             Step::SignIn => HASHER.hash_one((client, account(body))),
             Step::Load(_) => HASHER.hash_one((caller, path)),
         };
+        let shape = Shape::of(kind, query);
         let began = Instant::now();
         let (patience, due) = (patience(page_timeout), began + time_limit(page_timeout));
         let (is_abandoned, phase) = (false, Phase::Asked);
-        Some(Self { tally: tally.clone(), kind, caller, order, began, patience, due, is_abandoned, phase })
+        Some(Self { tally: tally.clone(), kind, shape, caller, order, began, patience, due, is_abandoned, phase })
     }
 
     pub const fn step(&self) -> Step {
@@ -101,9 +114,7 @@ impl Reading {
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
-        // Pages read JSON under any media type, and `null` as an empty list.
-        let beginnings: &[&str] = if self.kind == Step::SignIn { &["{"] } else { &["[", "null"] };
-        let beginnings = (needs_body && !headers.contains_key(CONTENT_ENCODING)).then_some(beginnings);
+        let expected = (needs_body && !headers.contains_key(CONTENT_ENCODING)).then_some(self.shape);
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
         let media_type = headers::media_type(headers);
@@ -119,7 +130,7 @@ impl Reading {
             500.. => Some(ReadOutcome::Failed),
             _ => None,
         };
-        self.phase = Phase::Arriving(Arrival { outcome, beginnings, waits_since: None, has_waited: Duration::ZERO });
+        self.phase = Phase::Arriving(Arrival { outcome, expected, waits_since: None, has_waited: Duration::ZERO });
     }
 
     /// Takes what has come of waiting for the next part of the body.
@@ -164,8 +175,8 @@ impl Arrival {
 
         match part {
             Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
-            Poll::Ready(None) if self.beginnings.is_some() => self.outcome = Some(ReadOutcome::Failed),
-            Poll::Ready(Some(Ok(data))) if self.beginnings.is_some() => self.look_at_beginning(data),
+            Poll::Ready(None) if self.expected.is_some() => self.outcome = Some(ReadOutcome::Failed),
+            Poll::Ready(Some(Ok(data))) if self.expected.is_some() => self.look_at_beginning(data),
             _ => {}
         }
     }
@@ -174,12 +185,30 @@ impl Arrival {
     fn look_at_beginning(&mut self, data: &[u8]) {
         let is_blank = |byte: &u8| byte.is_ascii_whitespace() || BYTE_ORDER_MARK.contains(byte);
         let Some(start) = data.iter().position(|byte| !is_blank(byte)) else { return };
-        let beginnings = self.beginnings.take().unwrap_or_default();
+        let Some(expected) = self.expected.take() else { return };
+        let data = &data[start..];
 
-        let begins_with =
-            |beginning: &str| beginning.bytes().zip(&data[start..]).all(|(expected, byte)| expected == *byte);
-        if !beginnings.iter().copied().any(begins_with) {
-            self.outcome = Some(ReadOutcome::Failed);
+        let begins_with = |beginning: &str| beginning.bytes().zip(data).all(|(expected, byte)| expected == *byte);
+        let (is_list, is_object) = (begins_with("[") || begins_with("null"), begins_with("{"));
+        let has_changes = || data.windows(CHANGES_FIELD.len()).any(|part| part == CHANGES_FIELD);
+        match expected {
+            Shape::Object if is_object => {}
+            Shape::List | Shape::ListOrChanges if is_list => {}
+            Shape::ListOrChanges if is_object && has_changes() => {}
+            // It may be an error of a proxy. A page then asks for the whole list, which decides.
+            Shape::ListOrChanges if is_object => self.outcome = None,
+            _ => self.outcome = Some(ReadOutcome::Failed),
+        }
+    }
+}
+
+impl Shape {
+    fn of(kind: Step, query: &str) -> Self {
+        let asks_for_changes = query.split('&').any(|parameter| parameter.starts_with("changedSince="));
+        match kind {
+            Step::SignIn => Self::Object,
+            Step::Load(Read::Departures) if asks_for_changes => Self::ListOrChanges,
+            Step::Load(_) => Self::List,
         }
     }
 }
@@ -365,6 +394,27 @@ mod tests {
             sign_in.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
             drop(sign_in);
             assert_eq!(locked(&tally).reads[0].outcome == ReadOutcome::Served, is_served, "{body}");
+        }
+    }
+
+    /// Regression test: on a sound cluster, the node that open pages asked for changes "failed requests" after a minute.
+    #[test]
+    fn the_changes_of_the_departures_are_served_as_an_object_or_as_the_whole_list() {
+        let cases = [
+            ("?changedSince=7", r#"{"changed":[],"count":29}"#, Some(ReadOutcome::Served)),
+            ("?node-key=a&changedSince=7", r#"{ "count": 29, "changed": ["#, Some(ReadOutcome::Served)),
+            ("?changedSince=7", "[", Some(ReadOutcome::Served)),
+            ("?changedSince=7", r#"{"error":"upstream unavailable"}"#, None),
+            ("?changedSince=7", r#"Nothing "changed""#, Some(ReadOutcome::Failed)),
+            ("", r#"{"changed":[],"count":29}"#, Some(ReadOutcome::Failed)),
+        ];
+        for (query, body, outcome) in cases {
+            let (tally, call) = (Arc::default(), format!("/api/integrated/vehicles{query}"));
+            let mut read = Reading::begin(&get("/", &[]), &call, b"", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
+            read.hear(StatusCode::OK, &HeaderMap::new());
+            read.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
+            drop(read);
+            assert_eq!(locked(&tally).reads.first().map(|read| read.outcome), outcome, "{query} {body}");
         }
     }
 
