@@ -90,8 +90,9 @@ async fn send_until_conclusive(
     }
 }
 
-/// Returns whether another node has to confirm a 401, or a refusal that may come from a reverse proxy whose node is
-/// down: it names no code of the contract, and the node has never reported its health, but others have.
+/// Returns whether another node has to confirm a 401, or a refusal that may come from what stands in front of this node
+/// alone. That is a 403 which is no JSON, or any without a code of the contract from a node that has never reported its
+/// health, although others have.
 fn needs_confirmation(client: &Client, request: &CallRequest, response: &Response) -> bool {
     if !matches!(response.status, 401 | 403 | 404) {
         return false;
@@ -108,7 +109,8 @@ fn needs_confirmation(client: &Client, request: &CallRequest, response: &Respons
 
     let has_never_reported = driver.read(|core, _| core.reported_features_of(node).is_none());
     let others_have_reported = client.features().is_some();
-    has_never_reported && others_have_reported && !has_contract_code(response)
+    let may_be_of_firewall = response.status == 403 && !super::is_json(response) && node_count > 1;
+    may_be_of_firewall || (has_never_reported && others_have_reported && !has_contract_code(response))
 }
 
 /// Returns whether an error response has a code of the contract, which shows that the node itself has written it.

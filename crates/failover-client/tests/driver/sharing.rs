@@ -125,6 +125,20 @@ fn a_refusal_from_an_address_that_never_reported_its_health_is_confirmed_by_a_no
     }
 }
 
+/// Regression test: nobody could book for as long as the proxy of the node in use denied everything.
+#[test]
+fn a_403_that_is_no_json_is_confirmed_by_one_other_node() {
+    let cases =
+        [("RBAC: access denied", 1, 200, 2), ("", 1, 200, 2), ("<html>", 3, 403, 2), (r#"{"status":403}"#, 1, 403, 1)];
+    for (body, denying, status, requests) in cases {
+        let mut stage = Stage::new(3);
+        (0..denying).for_each(|node| stage.script(node, healthy_with(json(403, body))));
+        let write = stage.api.post("/reservations/").json(&1);
+        let answered = stage.run(write.send()).map(|response| response.status());
+        assert_eq!((answered.ok(), stage.requests().len()), (Some(status), requests), "{body}");
+    }
+}
+
 #[derive(Clone, Default)]
 struct Memory(Rc<RefCell<Option<String>>>);
 
