@@ -97,6 +97,8 @@ struct Open {
     booked: Option<u64>,
     /// Of the problem of a node: travellers have gone unserved in it, so it cannot be said that bookings have continued.
     has_unserved: bool,
+    /// Since when bookings cannot be confirmed. If that outlasts an election, it counts as if travellers had gone unserved.
+    in_doubt_since: Option<u64>,
     /// Of a node that fails calls: they have been of different kinds, so none is the cause of the whole.
     has_changed_cause: bool,
     /// The observer has seen it since it last was blind, and so will see its end.
@@ -400,7 +402,11 @@ impl Open {
             return;
         }
 
-        self.has_unserved |= known.kind.is_of_node() && !known.is_refuted && moment.status.has_unserved;
+        self.in_doubt_since =
+            moment.status.are_bookings_in_doubt().then(|| self.in_doubt_since.unwrap_or(moment.now_ms));
+        let has_long_doubted = self.in_doubt_since.is_some_and(|since| since + FINDS_ALL_WITHIN_MS <= moment.now_ms);
+        let may_have_unserved = moment.status.has_unserved || has_long_doubted;
+        self.has_unserved |= known.kind.is_of_node() && !known.is_refuted && may_have_unserved;
         if self.has_unserved {
             known.impact = Impact::Unsaid;
             return;

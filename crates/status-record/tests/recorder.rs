@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
-    Attempts, Contact, Elsewhere, Failing, FailsAt, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem,
-    Reply, Sight, Status,
+    Attempts, Bookings, Contact, Elsewhere, Failing, FailsAt, Fault, Key, Monitor, NodeFacts, Observation, PeerReport,
+    Problem, Reply, Sight, Status,
 };
 use serde_json::json;
 use status_record::{Agreement, End, Entry, Impact, Incident, Kind, Moment, Recorder};
@@ -293,6 +293,20 @@ fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_tim
         gateway.at(at, &[DOWN], 0);
     }
     assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Unsaid);
+}
+
+/// Regression test: "bookings continued" stood beside 35 s without a majority, which an older node had kept from being found.
+#[test]
+fn bookings_have_not_continued_if_they_could_not_be_confirmed_for_longer_than_an_election_takes() {
+    for (until, impact) in [(36, Impact::Continued), (42, Impact::Unsaid)] {
+        let mut gateway = Gateway::new();
+        (gateway.booked, gateway.status.reports_quorum) = (Some(22), true);
+        for (at, bookings) in [(24, Bookings::Yes), (30, Bookings::Unknown), (until, Bookings::Unknown)] {
+            gateway.status.bookings = bookings;
+            gateway.at(at, &[DOWN], 0);
+        }
+        assert_eq!(gateway.at(43, &[], 0)[0].impact, impact);
+    }
 }
 
 #[test]
