@@ -7,6 +7,7 @@ mod account;
 mod attempt;
 mod doubt;
 mod excuses;
+mod experience;
 mod outage;
 mod outcomes;
 mod reliance;
@@ -22,7 +23,7 @@ use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
-use crate::{Bookings, Failing, FailsAt, Failures, Leader, Status};
+use crate::{Bookings, Failing, FailsAt, Leader, Status};
 pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
 use doubt::Doubt;
@@ -30,6 +31,7 @@ use excuses::{
     Explanation, explanation, is_fault_of_node, is_gone, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
+pub use experience::Experience;
 use outage::Outage;
 use outcomes::Outcomes;
 pub use outcomes::{Errand, Service};
@@ -52,47 +54,12 @@ pub struct Attempts {
     pub failed_in_a_row: u32,
 }
 
-/// What follows from the attempts.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Experience {
-    pub failures: Option<Failures>,
-    /// When a booking last succeeded.
-    pub succeeded_at: Option<Timestamp>,
-    /// When the latest of those was sent, which only a gateway can say. It may have been made long before its answer came.
-    pub sent_at: Option<Timestamp>,
-    /// When one last succeeded through the observer itself, which only a gateway can say.
-    pub succeeded_here_at: Option<Timestamp>,
-    /// So many attempts have failed since the last success that it proves nothing about the present.
-    pub is_success_outdated: bool,
-    /// When an attempt last failed while nobody could book, unless one has succeeded since.
-    pub lost_at: Option<Timestamp>,
-    /// No node has served the last travellers, but that is not enough for `failures`.
-    pub has_unserved: bool,
-    /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
-    /// requests.
-    pub failing_nodes: BTreeMap<usize, Failing>,
-    /// Those of them whose bookings have failed through the observer itself. The others are blamed on the word of another gateway.
-    pub blamed_here: BTreeSet<usize>,
-    /// The nodes that serve at present, but have failed again and again since then.
-    pub unstable_nodes: BTreeMap<usize, Timestamp>,
-    /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
-    pub once_blamed: BTreeSet<usize>,
-    pub needs: Needs,
-}
-
-impl Experience {
-    /// Returns when a booking last succeeded, if that says something about the present.
-    pub(crate) fn telling_success(&self) -> Option<Timestamp> {
-        self.succeeded_at.filter(|_| !self.is_success_outdated)
-    }
-}
-
 /// What a gateway remembers of the attempts.
 #[derive(Debug, Default)]
 pub struct Ledger {
     /// Those that no known problem explains, at whichever node.
     streak: Streak,
-    /// Those during a stop, and at nodes that fail the gateway's own calls too.
+    /// Those during a stop.
     explained: Streak,
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
@@ -218,6 +185,11 @@ impl Ledger {
             ReadOutcome::Refused => {}
             _ => self.shutout.fail(node, kind, read, is_telling, now),
         }
+    }
+
+    /// Takes a read that the gateway has refused itself, because it does not list the node. Anybody can bring that about.
+    pub fn count_stray_read(&mut self, read: ReadAttempt) {
+        self.doubt.fail(read);
     }
 
     fn note_served(&mut self, errand: Errand, node: usize, began: Timestamp, now: Timestamp) {
@@ -356,7 +328,7 @@ impl Ledger {
         let failures = self.outage.follow(found, failing, succeeded_at, now);
         let is_in_doubt = self.review_doubts(now);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
-        let Self { sent_at, succeeded_here_at, lost_at, .. } = *self;
+        let Self { sent_at, succeeded_here_at, lost_at, misses_gateway, .. } = *self;
         Experience {
             failures,
             succeeded_at,
@@ -370,6 +342,7 @@ impl Ledger {
             unstable_nodes,
             once_blamed: BTreeSet::new(),
             needs: self.reliance.review(&self.outcomes, now),
+            misses_gateway,
         }
     }
 
@@ -435,13 +408,11 @@ impl Ledger {
             self.outcomes.note_failure(Errand::Booking, node, attempt.began);
         }
 
-        let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
         let (row, has_taken_part) = match explanation(attempt.outcome, node, status) {
             Explanation::Absence => (None, false),
             Explanation::Stop => (Some(Row::Explained), false),
             Explanation::CutOff => (Some(Row::Unexplained), false),
-            Explanation::FailingCalls if !is_blamed => (Some(Row::Explained), true),
-            Explanation::FailingCalls | Explanation::None => (Some(Row::Unexplained), true),
+            Explanation::None => (Some(Row::Unexplained), true),
         };
         // An attempt that hangs ends long after its booking may have succeeded at another node.
         let is_overtaken = self.succeeded_at > Some(attempt.began);

@@ -15,36 +15,21 @@ pub struct Logs {
     /// The highest commit index so far, and when it was last seen to grow.
     committed: Option<u64>,
     grew_at: Option<Timestamp>,
-    /// Bookings have been found stopped since then.
-    is_growth_outdated: bool,
 }
 
 impl Logs {
     pub fn new(nodes: usize) -> Self {
-        Self {
-            replication: vec![Replication::default(); nodes],
-            committed: None,
-            grew_at: None,
-            is_growth_outdated: false,
-        }
+        Self { replication: vec![Replication::default(); nodes], committed: None, grew_at: None }
     }
 
     pub fn of_node(&self, node: usize) -> &Replication {
         &self.replication[node]
     }
 
-    /// Returns whether a new entry has lately shown that a majority works.
-    pub fn is_growing(&self, now: Timestamp) -> bool {
-        !self.is_growth_outdated && self.has_lately_grown_after(Timestamp::ZERO, now)
-    }
-
-    /// Returns whether a new entry has lately been seen, at `time` or later, even if bookings count as stopped.
-    pub fn has_lately_grown_after(&self, time: Timestamp, now: Timestamp) -> bool {
-        self.grew_at.is_some_and(|at| at >= time && now.since(at) <= PROGRESS_COUNTS_FOR)
-    }
-
-    pub fn forget_progress(&mut self) {
-        self.is_growth_outdated = true;
+    /// Returns whether a new entry has lately been seen, and after `time`. It shows that a majority works, and that somebody has a
+    /// way to its leader.
+    pub fn has_grown_after(&self, time: Timestamp, now: Timestamp) -> bool {
+        self.grew_at.is_some_and(|at| at > time && now.since(at) <= PROGRESS_COUNTS_FOR)
     }
 
     /// Discards the indexes from before a gap.
@@ -64,7 +49,7 @@ impl Logs {
 
         let committed = highest_commit(nodes, &self.replication);
         if self.committed.is_some() && committed > self.committed {
-            (self.grew_at, self.is_growth_outdated) = (Some(now), false);
+            self.grew_at = Some(now);
         }
         // If all nodes or their leader say less, the cluster was restored from a backup.
         let is_any_left_out =

@@ -39,6 +39,8 @@ pub struct Monitor {
     lacked_majority: Option<Timestamp>,
     /// When a leader last said that it had a majority, while nothing stood against a booking.
     led_at: Option<Timestamp>,
+    /// When bookings were last found stopped. What was written before that does not show that the stop is over.
+    stopped_at: Timestamp,
     /// When bookings last began to fail.
     failed_since: Option<Timestamp>,
     reign: Reign,
@@ -57,6 +59,7 @@ impl Monitor {
             are_names_disputed: false,
             lacked_majority: None,
             led_at: None,
+            stopped_at: Timestamp::ZERO,
             failed_since: None,
             reign: Reign::default(),
             status: Status::default(),
@@ -205,8 +208,7 @@ impl Monitor {
             self.tracks.stopped.finish_clearing();
         }
         if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {
-            // What was written before a stop does not show that it is over.
-            self.logs.forget_progress();
+            self.stopped_at = now;
         }
         if matches!(stop, Finding::Certain(_)) && !diagnosis.is_intercepted {
             self.lacked_majority = Some(now);
@@ -240,6 +242,7 @@ impl Monitor {
         Stop {
             diagnosis,
             tracks: &self.tracks,
+            logs: &self.logs,
             lookout: &self.lookout,
             has_read: self.has_read,
             led_at: self.led_at,
@@ -261,13 +264,6 @@ impl Monitor {
     fn has_unserved(&self) -> bool {
         let is_alarm_pending = self.tracks.failing_bookings.problem().is_some_and(|problem| !problem.is_confirmed);
         (self.tracks.experience.has_unserved || is_alarm_pending) && !self.has_just_booked()
-    }
-
-    /// The entries that a leader has taken just before it was lost may reach the others a little later.
-    fn is_written_to_unseen(&self, leader: usize) -> bool {
-        let evidence = &self.evidence[leader];
-        let settled_at = evidence.contact_since() + LOSS_SHOWS_WITHIN;
-        evidence.contact() == Contact::Lost && self.logs.has_lately_grown_after(settled_at, self.lookout.now)
     }
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
@@ -313,7 +309,7 @@ impl Monitor {
             stops_recur: self.tracks.stops_recur(),
             was_last_stop_at_gateway: self.tracks.by_gateways.as_ref().is_some_and(|all| all.was_last_stop_at_gateway),
             are_names_disputed: self.are_names_disputed,
-            is_lost_leader_in_use: diagnosis.leader.is_some_and(|leader| self.is_written_to_unseen(leader.node)),
+            is_lost_leader_in_use: stop.is_lost_leader_in_use,
             is_stop_recorded: self.tracks.is_recorded(Key::Stopped),
             awaits_booking: self.awaits_booking(),
             has_unserved: self.has_unserved(),
@@ -362,7 +358,7 @@ impl Monitor {
             return Bookings::Yes;
         }
 
-        let log_grows = self.logs.is_growing(self.lookout.now);
+        let log_grows = self.logs.has_grown_after(self.stopped_at, self.lookout.now);
         // A node may acknowledge entries that it does not apply.
         let keeps_up = |node: usize| log_grows || self.tracks.nodes[node].lagging.problem().is_none();
         let keeping_up =

@@ -187,7 +187,7 @@ pub struct Status {
     pub(crate) was_last_stop_at_gateway: bool,
     /// See [`crate::Observation::NamesDisputed`].
     pub(crate) are_names_disputed: bool,
-    /// The log goes on growing although the observer has lost the leader, so somebody has a way to it.
+    /// See [`crate::stop::Judgement::is_lost_leader_in_use`].
     pub(crate) is_lost_leader_in_use: bool,
     /// The gateways have a stop on record.
     pub(crate) is_stop_recorded: bool,

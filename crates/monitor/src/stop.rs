@@ -1,9 +1,11 @@
-//! Whether bookings have stopped. The checks suggest a stop, and a booking that succeeds outranks them.
+//! Whether bookings have stopped. The checks suggest a stop, and a booking that succeeds outranks them. So does a log
+//! that grows, if they only suggest that nobody has a way to the leader.
 
 use failover::{FailureReason, Timestamp};
 
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
+use crate::logs::Logs;
 use crate::lookout::Lookout;
 use crate::policy::{
     BOOKING_COUNTS_FOR, BOOKING_TAKES, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN, SLOW_FROM,
@@ -11,12 +13,13 @@ use crate::policy::{
 use crate::problem::Finding;
 use crate::status::majority;
 use crate::tracks::Tracks;
-use crate::{Contact, Fault, Key, Scope};
+use crate::{Contact, Elsewhere, Fault, Key, Scope};
 
 /// All that speaks for and against a stop at one moment.
 pub struct Stop<'a> {
     pub diagnosis: &'a Diagnosis<'a>,
     pub tracks: &'a Tracks,
+    pub logs: &'a Logs,
     pub lookout: &'a Lookout,
     /// The last of a page's regular reads has succeeded.
     pub has_read: bool,
@@ -38,6 +41,8 @@ pub struct Judgement {
     pub is_over: bool,
     /// A page reaches none of the site's nodes, while the gateways go on seeing bookings succeed.
     pub is_way_at_fault: bool,
+    /// The log goes on growing although the observer has lost the leader, and hears of no gateway that reaches it.
+    pub is_lost_leader_in_use: bool,
 }
 
 impl Stop<'_> {
@@ -54,12 +59,16 @@ impl Stop<'_> {
             disproved_at,
             is_over: disproved_at.is_some() && (is_off_record || has_booked_since),
             is_way_at_fault: self.is_way_at_fault(),
+            is_lost_leader_in_use: self.is_lost_leader_in_use(),
         }
     }
 
     fn without_disproof(&self, by_checks: Finding) -> Finding {
         // A gateway that has just started may have yet to find a stop again.
         if self.is_left_to_gateways() && self.tracks.stopped.recorded().is_none() {
+            return Finding::Absent;
+        }
+        if self.is_lost_leader_in_use() && self.may_miss_bookings() {
             return Finding::Absent;
         }
         if self.agrees_with_record(by_checks) {
@@ -127,9 +136,31 @@ impl Stop<'_> {
 
     /// Travellers may have a way to a leader that its peers reach. Only a gateway is on their way, so a page goes by the record.
     fn without_way_to_leader(&self, is_reached_by_peers: bool) -> Finding {
-        let is_gateway = self.diagnosis.evidence().iter().filter_map(Evidence::facts).any(|facts| facts.is_of_gateway);
         let has_nobody_a_way = !is_reached_by_peers || self.tracks.is_recorded(Key::Stopped);
-        Finding::present_if(is_gateway || has_nobody_a_way, Fault::Stopped)
+        Finding::present_if(self.is_gateway() || has_nobody_a_way, Fault::Stopped)
+    }
+
+    fn is_gateway(&self) -> bool {
+        self.diagnosis.evidence().iter().filter_map(Evidence::facts).any(|facts| facts.is_of_gateway)
+    }
+
+    /// Returns whether travellers may book where the observer does not hear of it. Otherwise a log that grows is written by somebody
+    /// else, such as a back office. A page leaves that to the gateways.
+    fn may_miss_bookings(&self) -> bool {
+        if self.is_gateway() { self.tracks.experience.misses_gateway } else { !self.tracks.is_recorded(Key::Stopped) }
+    }
+
+    /// See [`Judgement::is_lost_leader_in_use`].
+    fn is_lost_leader_in_use(&self) -> bool {
+        let Some(leader) = self.diagnosis.leader.filter(|one| self.diagnosis.peers.is_followed(one.node)) else {
+            return false;
+        };
+        let evidence = &self.diagnosis.evidence()[leader.node];
+        // The entries that a leader has taken just before it was lost may reach the others a little later.
+        let settled_at = evidence.contact_since().max(evidence.dispute().ended) + LOSS_SHOWS_WITHIN;
+        evidence.contact() == Contact::Lost
+            && evidence.dispute().verdict == Elsewhere::Unheard
+            && self.logs.has_grown_after(settled_at, self.lookout.now)
     }
 
     /// A node that serves the page's reads may fail nothing but the requests for its report.

@@ -4,6 +4,7 @@
 pub(crate) mod compression;
 mod references;
 pub(crate) mod relayed;
+mod strays;
 mod watch;
 
 use std::io;
@@ -37,6 +38,7 @@ use crate::siblings::{self, Lineup, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
+use strays::Strays;
 use watch::Watch;
 
 /// What precedes the index of a node in the path of a call.
@@ -50,6 +52,7 @@ pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
     /// The other gateways, whose keys are valid here too for the nodes that both list.
     pub siblings: Vec<Sibling>,
+    pub strays: Strays,
     /// What stands for the address of each node in the lineup.
     aliases: Vec<String>,
     edition: HeaderValue,
@@ -117,6 +120,7 @@ impl Gateway {
         Ok(Self {
             nodes: configuration.labels().enumerate().map(node).collect(),
             siblings: siblings::of(configuration, previous.map_or(&[], |previous| &previous.siblings))?,
+            strays: Strays::new(),
             aliases: configuration.aliases.clone(),
             edition: HeaderValue::try_from(&configuration.listing.edition).map_err(io::Error::other)?,
             rules: configuration.rules.clone(),
@@ -156,7 +160,7 @@ impl Gateway {
     ) -> Response {
         let (index, call) = match target {
             Target::Node { index, call } => (index, call),
-            Target::NotListed => return Failure::NotListed.response(),
+            Target::NotListed => return self.strays.turn_away(&head, &body, caller.address, self.page_timeout),
             Target::NoSuchCall => return Failure::NoSuchCall.response(),
         };
 

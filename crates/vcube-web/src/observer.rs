@@ -165,6 +165,11 @@ impl Observer {
         (self.run.reviewed + REVIEW_EVERY).since(clock::now())
     }
 
+    /// Takes the reads that were refused because their node is not in the list.
+    pub fn count_strays(&mut self, reads: Vec<monitor::ReadAttempt>) {
+        reads.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
+    }
+
     /// Makes a review unless the last one still holds, so that a flood of probes costs little. A gateway that `is_full` turns visitors
     /// away, whose requests no ledger sees.
     pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling], is_full: impl FnOnce() -> bool) {

@@ -161,6 +161,7 @@ impl Shared {
     pub fn observed(&self) -> (MutexGuard<'_, Observer>, Arc<Responder>) {
         let mut observer = locked(&self.observer);
         let responder = self.responder();
+        observer.count_strays(responder.gateway.strays.take());
         observer.review_if_due(&responder.gateway.nodes, &responder.gateway.siblings, || self.places.is_full());
         (observer, responder)
     }

@@ -13,8 +13,6 @@ pub enum Explanation {
     Absence,
     /// Its node answers, but has no majority. Travellers who find no other node cannot book.
     CutOff,
-    /// Its node fails the gateway's own calls too.
-    FailingCalls,
     None,
 }
 
@@ -29,11 +27,7 @@ pub fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanatio
     if !takes_part {
         return Explanation::Absence;
     }
-    if status.problem(Key::CutOff(node)).is_some() {
-        return Explanation::CutOff;
-    }
-
-    if fails_own_calls(node, status) { Explanation::FailingCalls } else { Explanation::None }
+    if status.problem(Key::CutOff(node)).is_some() { Explanation::CutOff } else { Explanation::None }
 }
 
 pub fn is_stop(status: &Status) -> bool {

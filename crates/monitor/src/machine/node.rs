@@ -33,7 +33,8 @@ impl Monitor {
             has_had_problem && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
         // Only the followers' logs show whether anybody still writes through a leader that has fallen silent.
         let is_silent_leader = |leader: usize| {
-            !self.evidence[leader].contact().answers() && diagnosis.peers.reached[leader] == Some(false)
+            let is_missed = diagnosis.peers.reached[leader] == Some(false) || !diagnosis.may_pass_bookings_on(node);
+            !self.evidence[leader].contact().answers() && is_missed
         };
         let follows_silent_leader =
             evidence.claim(node).leader.is_some_and(|leader| leader < self.evidence.len() && is_silent_leader(leader));

@@ -105,6 +105,8 @@ pub struct Cluster {
     pub defects: Vec<(usize, Defect)>,
     /// Its nodes report only that they are up.
     pub is_terse: bool,
+    /// Nobody writes to its log.
+    pub is_idle: bool,
     /// The nodes that pass bookings on to the leader. Other followers answer them with 503.
     pub forwarders: Vec<usize>,
     /// Its reports say which these are.
@@ -124,6 +126,7 @@ impl Cluster {
         Self {
             defects: Vec::new(),
             is_terse: false,
+            is_idle: false,
             forwarders: (0..size).collect(),
             tells_forwarding: true,
             tells_ids: false,
@@ -164,7 +167,7 @@ impl Cluster {
         }
 
         // No write gets to a leader behind a firewall.
-        let commits = self.leader().is_some_and(|leader| !self.has(leader, Defect::Firewalled));
+        let commits = !self.is_idle && self.leader().is_some_and(|leader| !self.has(leader, Defect::Firewalled));
         self.logs[self.leader] += u64::from(commits);
         for node in self.nodes() {
             if !self.links(self.leader, node) {

@@ -393,3 +393,19 @@ fn bookings_are_in_doubt_if_a_read_fails_for_one_traveller_here_and_the_same_kin
         assert_eq!(ledger.review(second(29)).has_unserved, is_in_doubt, "{kind:?} at {at} s");
     }
 }
+
+#[test]
+fn bookings_are_in_doubt_while_the_gateway_refuses_the_reads_of_several_travellers_for_a_node_that_it_does_not_list() {
+    let page = after(0, &[]);
+    for (travellers, is_in_doubt) in [(1, false), (2, true)] {
+        let mut ledger = Ledger::default();
+        for at in 1..10 {
+            let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Refused);
+            ledger.count_stray_read(ReadAttempt { kind, order: at % travellers, began: second(at), outcome });
+        }
+        assert_eq!(ledger.review(second(10)).has_unserved, is_in_doubt);
+
+        count(&mut ledger, &page, 11, (0, Read::Seats, ReadOutcome::Served));
+        assert!(!ledger.review(second(12)).has_unserved);
+    }
+}

@@ -1,7 +1,7 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Bookings, Member, Observation, Obstacle, Pace, ReadOutcome, Remainder, Remedy};
+use monitor::{Bookings, Key, Member, Observation, Obstacle, Pace, ReadOutcome, Remainder, Remedy};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
@@ -263,8 +263,27 @@ fn bookings_stop_with_the_last_gateway_that_reaches_the_leader() {
     let mut page = with_two_gateways(&[(0, HiddenFrom(0))], &[], false);
     assert_ne!(page.status().bookings, Bookings::No);
 
-    page.gateways[1].is_running = false;
+    (page.gateways[1].is_running, page.cluster.is_idle) = (false, true);
     page.pass(15);
+    assert!(page.status().is_stopped());
+}
+
+/// Regression test: "Bookings have been stopped", while people booked at a gateway behind the same firewall as the leader.
+#[test]
+fn bookings_have_not_stopped_while_the_log_grows_and_a_gateway_that_is_not_heard_may_reach_the_leader() {
+    let mut page = with_two_gateways(&[], &[], false);
+    (page.gateways[0].is_deaf, page.unread_gateway) = (true, Some(1));
+    page.cluster.defects.push((0, HiddenFrom(0)));
+    for second in 0..60 {
+        page.gateways[1].book(&page.cluster, 0, page.now);
+        page.pass(1);
+        assert!(page.status().problem(Key::Stopped).is_none_or(|stop| !stop.is_confirmed), "after {second} s");
+    }
+    assert_eq!((page.status().bookings, page.gateways[0].status().can_serve), (Bookings::Unknown, false));
+    assert!(is_advised(&page, Remedy::RepairLink, &[0]));
+
+    page.cluster.is_idle = true;
+    page.pass(25);
     assert!(page.status().is_stopped());
 }
 
@@ -357,6 +376,13 @@ fn bookings_are_failing_if_travellers_try_only_a_node_that_is_cut_off() {
     let page = after(40, &[(2, Isolated)]);
     let found = failing(&page, 2, 30, 1).review(second(30));
     assert_eq!((found.failures.is_some(), found.failing_nodes.len()), (true, 0));
+}
+
+/// Regression test: "Bookings continue", while all pages sent theirs, without a key, to the node that was known to fail requests.
+#[test]
+fn bookings_are_failing_if_travellers_try_only_a_node_that_fails_all_requests() {
+    let page = after(40, &[(0, Erring)]);
+    assert!(failing(&page, 0, 30, 1).review(second(30)).failures.is_some());
 }
 
 /// Regression test: the advice stopped a leader through which people were booking, at a gateway that nobody else reached.
