@@ -43,6 +43,34 @@ async fn a_fresh_browser_lists_what_happened_in_a_night_without_any_page() {
     check(&browser, &axe(), "the morning").await;
 }
 
+/// Regression test: the gateway took each answer with changes for a failed read. Only a real page asks for those.
+#[tokio::test]
+#[ignore = "asks for longer than a gateway needs to blame a node"]
+async fn a_page_that_keeps_asking_for_the_changes_of_the_departures_causes_no_incident() {
+    let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
+    let night = Night::begin(&cluster.urls()).await;
+    let browser = Browser::start(Look::default()).await;
+    browser.resize(320, 720).await;
+    log_in(&browser, &night.site, "user2").await;
+    browser.run("performance.setResourceTimingBufferSize(10000)").await;
+
+    let has_asked_enough =
+        "const asked = performance.getEntriesByType('resource').filter(one => one.name.includes('changedSince='));
+                            return asked.length > 40 && asked.at(-1).startTime - asked[20].startTime > 10000";
+    let keep_asking = async {
+        while browser.run(has_asked_enough).await != true {
+            for page in ["trips", "user"] {
+                browser.click(&format!(".tab-bar-link[href='/{page}']")).await;
+                browser.wait_for_element(&format!("[data-page={page}]:not(:has([data-state=loading]))")).await;
+            }
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(120), keep_asking).await.expect("many requests for changes");
+
+    let record: Value = reqwest::get(format!("{}/status.json", night.site)).await.unwrap().json().await.unwrap();
+    assert!(!record.to_string().contains("failing-"), "{record}");
+}
+
 #[tokio::test]
 async fn failing_bookings_are_the_headline_an_incident_and_an_alert() {
     let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
