@@ -8,7 +8,7 @@
 //! | looks like | `{"error":"no_leader"}` | `{"status":503,"error":"Service Unavailable"}` | a web page, a text, an empty body, a redirect |
 //! | proves that a write was not applied | 429, 503 and other 4xx | 4xx | 4xx |
 //! | proves that the node is not the leader | 421 and 503 with `not_leader` | 5xx with `This node is not the leader` | likewise |
-//! | ends the session (401) | once a second node agrees, unless this one issued the token | likewise | likewise |
+//! | ends the session (401) | once a second node agrees, unless this one issued the token | likewise | once a second node agrees |
 //! | proves in a health check that the node is well | 2xx, 4xx, 429, and 503 with `Retry-After` | 2xx, and 4xx except 404 after an earlier 2xx | likewise, but no web page |
 //! | means, as a 409 to a write that is repeated with its key | what the code says | that the first request still runs: it is asked again | likewise |
 //!

@@ -1,7 +1,7 @@
 //! Determines whether a refusal ends the session.
 //!
 //! A node that has fallen behind, or that lost its keys in a restart, may reject a valid token. A 401 is therefore
-//! accepted only from the node that issued the token, or when a second node confirms it.
+//! accepted only in JSON from the node that issued the token, or when a second node confirms it.
 //!
 //! Frameworks confuse the two refusals: some answer 403 to an expired session, and some answer 401 to a write in a
 //! valid one when any other error has occurred, because the page of the error requires a login. Without a code of the
@@ -10,13 +10,16 @@
 //!
 //! Many frameworks also require credentials for everything, so a public read that is refused is repeated with them.
 
-use failover::{Author, NodeId};
+use failover::{Author, Duration, NodeId};
 
 use super::{answer, body};
 use crate::call::{Access, CallRequest};
 use crate::driver::Caller;
 use crate::http::Response;
 use crate::{Client, Error};
+
+/// That outlasts the pause between two health checks.
+const INTERCEPTION_COUNTS_FOR: Duration = Duration::from_secs(60);
 
 /// Makes a call, and further ones for as long as a refusal is in doubt.
 pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Caller) -> Result<Response, Error> {
@@ -91,8 +94,8 @@ async fn send_until_conclusive(
 }
 
 /// Returns whether another node has to confirm a 401, or a refusal that may come from what stands in front of this node
-/// alone. That is a 403 which is no JSON, or any without a code of the contract from a node that has never reported its
-/// health, although others have.
+/// alone. That is a 401 or 403 which is no JSON, or any without a code of the contract from a node that has never
+/// reported its health, although others have.
 fn needs_confirmation(client: &Client, request: &CallRequest, response: &Response) -> bool {
     if !matches!(response.status, 401 | 403 | 404) {
         return false;
@@ -109,8 +112,19 @@ fn needs_confirmation(client: &Client, request: &CallRequest, response: &Respons
 
     let has_never_reported = driver.read(|core, _| core.reported_features_of(node).is_none());
     let others_have_reported = client.features().is_some();
-    let may_be_of_firewall = response.status == 403 && !super::is_json(response) && node_count > 1;
-    may_be_of_firewall || (has_never_reported && others_have_reported && !has_contract_code(response))
+    if has_never_reported && others_have_reported && !has_contract_code(response) {
+        return true;
+    }
+
+    // Some frameworks refuse a wrong password without a body, and count each attempt against the account.
+    let may_be_repeated = !request.is_rate_limited || has_check_been_intercepted(client, node);
+    is_auth_error(response.status) && !super::is_json(response) && node_count > 1 && may_be_repeated
+}
+
+/// Returns whether something else than the node has lately answered its health check.
+fn has_check_been_intercepted(client: &Client, node: NodeId) -> bool {
+    let at = client.0.driver.read(|core, _| core.check_throttled_at(core.index_of(node)?));
+    at.is_some_and(|at| client.now().since(at) < INTERCEPTION_COUNTS_FOR)
 }
 
 /// Returns whether an error response has a code of the contract, which shows that the node itself has written it.

@@ -139,6 +139,23 @@ fn a_403_that_is_no_json_is_confirmed_by_one_other_node() {
     }
 }
 
+/// Regression test: nobody could sign in for as long as the proxy of the node in use answered everything with 401.
+#[test]
+fn a_plain_refusal_of_a_sign_in_is_confirmed_only_if_the_health_check_has_met_with_it_too() {
+    for status in [401, 403] {
+        for (denies_everything, expected) in [(true, (200, 2)), (false, (status, 1))] {
+            let mut stage = Stage::new(3);
+            let proxy: Script = Rc::new(move |_| json(status, ""));
+            stage.script(0, if denies_everything { proxy } else { healthy_with(json(status, "")) });
+            stage.advance(40_000);
+
+            let sign_in = stage.api.post("/login").json(&1).public().idempotent().rate_limited();
+            let answered = stage.run(sign_in.send()).map(|response| response.status());
+            assert_eq!((answered.unwrap(), stage.requests().len()), expected, "{status}");
+        }
+    }
+}
+
 #[derive(Clone, Default)]
 struct Memory(Rc<RefCell<Option<String>>>);
 
