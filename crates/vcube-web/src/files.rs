@@ -1,7 +1,7 @@
 //! The files of a site. A file `name` may have compressed copies `name.br` and `name.gz`, which are sent to clients that
 //! accept them. One that has neither is compressed when it is loaded.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -91,6 +91,17 @@ impl Files {
             site.insert(name.clone(), File::new(&name, content, compressed));
         }
         Self(site)
+    }
+
+    /// Returns a warning if the page names files of the build that the site lacks, as after a copy that was interrupted.
+    pub(crate) fn warning(&self) -> Option<String> {
+        let page = self.0.get(PAGE).and_then(|page| str::from_utf8(&page.plain.content).ok()).unwrap_or_default();
+        let names = page.split(['"', '\'']).filter_map(|quoted| quoted.strip_prefix('/'));
+        let is_missing = |name: &&str| is_named_by_content(name) && name.contains('.') && !self.0.contains_key(*name);
+        let missing: BTreeSet<&str> = names.filter(is_missing).collect();
+        let names = Vec::from_iter(missing).join(", ");
+        (!names.is_empty())
+            .then(|| format!("The site lacks {names}, so the application may not start. Copy the whole build again."))
     }
 
     /// Adds a file, or replaces the one with this name.
@@ -246,6 +257,15 @@ mod tests {
             assert_eq!((response.status().as_u16(), response.headers().get(ETAG)), (404, None), "{path}");
             assert_eq!(text_of(response).await == "page", is_page, "{path}");
         }
+    }
+
+    #[test]
+    fn a_file_of_the_build_that_the_page_names_and_the_site_lacks_is_warned_of() {
+        let page =
+            br#"<a href="/login"><script>load('/app-0123456789abcdef/app.js', "/app-0123456789abcdef/app_bg.wasm")"#;
+        let files = Files::embedded(&[(PAGE, page), ("app-0123456789abcdef/app.js", b"")]);
+        assert!(files.warning().unwrap().starts_with("The site lacks app-0123456789abcdef/app_bg.wasm, so"));
+        assert_eq!(Files::embedded(&[(PAGE, b"<a href='/login'>")]).warning(), None);
     }
 
     #[test]

@@ -15,6 +15,7 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::watch;
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 
+use crate::files::Files;
 use crate::observer::REVIEW_EVERY;
 use crate::proxies::TrustedProxies;
 use crate::record::{self, Record};
@@ -61,6 +62,7 @@ fn check(arguments: &Arguments, site: Site) -> Vec<Error> {
     let mut problems = Vec::from_iter(arguments.check_ports().err());
     let (mut warnings, hosts) =
         configuration.as_ref().map(|read| (read.warnings.clone(), read.secure_hosts())).unwrap_or_default();
+    warnings.extend(files.as_ref().ok().and_then(Files::warning));
     match (files, configuration) {
         (Ok(files), Ok(configuration)) => {
             problems.extend(max_connections(arguments, &configuration).err());
@@ -117,7 +119,7 @@ async fn run(arguments: Arguments, site: Site) -> Result<(), Error> {
     arguments.check_ports()?;
     let (files, configuration, certificate) =
         (arguments.files(site)?, arguments.configuration()?, arguments.certificate()?);
-    configuration.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
+    configuration.warnings.iter().chain(&files.warning()).for_each(|warning| tracing::warn!("{warning}"));
     let max_connections = max_connections(&arguments, &configuration)?;
     let record = (!arguments.no_record).then(|| Record::open(arguments.state.as_deref()));
     let options = Options {
