@@ -1,5 +1,8 @@
 //! Counts how the sign-ins and the reads end that precede a booking.
 
+#[cfg(test)]
+mod tests;
+
 use std::hash::BuildHasher as _;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
@@ -17,9 +20,10 @@ use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, PROMPT_WITHIN, Tally, caller, is_
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
-const CHANGES_FIELD: &[u8] = br#""changed""#;
-/// For how long in all the gateway may wait for the parts of a body. A page goes on for minutes while any arrive, but people do not.
+/// For how long in all the gateway may wait for the parts of a body until the read counts as unanswered.
 const BODY_MAY_TAKE: Duration = ANSWERS_WITHIN.saturating_mul(2);
+/// If it ends within this time, it then counts as served late too. A page goes on for minutes while any part arrives, but people do not.
+const PEOPLE_WAIT_FOR: Duration = Duration::from_secs(30);
 
 /// A read in progress. Like an [`Attempt`](super::Attempt), it is counted when it is dropped, which is with the body of its response.
 pub struct Reading {
@@ -39,29 +43,29 @@ pub struct Reading {
     phase: Phase,
 }
 
-/// What a page can use as the body of a success.
-#[derive(Clone, Copy)]
+/// What a page can use as the body of a response.
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Shape {
     Object,
     /// Pages read JSON under any media type, and `null` as an empty list.
     List,
     /// A backend that does not know `changedSince` sends the whole list.
     ListOrChanges,
+    /// The node's word that a departure is no longer offered. Its provider has withdrawn it while a page had it open.
+    NotFound,
 }
 
 enum Phase {
     /// The gateway waits for the head of the response.
     Asked,
     Arriving(Arrival),
-    /// The body has taken too long, and the read has been counted as unanswered.
-    Counted,
 }
 
 /// A response whose body is being passed on.
 struct Arrival {
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
-    /// That of the body of a success, if it can be read here and has yet to show it.
+    /// That of the body, if it can be read here and has yet to show it.
     expected: Option<Shape>,
     /// Since when the gateway waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
@@ -114,7 +118,9 @@ impl Reading {
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
-        let expected = (needs_body && !headers.contains_key(CONTENT_ENCODING)).then_some(self.shape);
+        let may_be_withdrawn = status == StatusCode::NOT_FOUND && self.kind == Step::Load(Read::Seats);
+        let expected = if may_be_withdrawn { Some(Shape::NotFound) } else { needs_body.then_some(self.shape) };
+        let expected = expected.filter(|_| !headers.contains_key(CONTENT_ENCODING));
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
         let media_type = headers::media_type(headers);
@@ -136,10 +142,10 @@ impl Reading {
     /// Takes what has come of waiting for the next part of the body.
     pub fn follow<Error>(&mut self, part: &Poll<Option<Result<Bytes, Error>>>) {
         let Phase::Arriving(arrival) = &mut self.phase else { return };
+        let was_overdue = arrival.is_overdue();
         arrival.follow(part);
-        if arrival.has_waited > BODY_MAY_TAKE {
+        if arrival.is_overdue() && !was_overdue {
             self.count(ReadOutcome::Unanswered);
-            self.phase = Phase::Counted;
         }
     }
 
@@ -166,6 +172,16 @@ impl Reading {
 }
 
 impl Arrival {
+    /// Returns whether the body has taken so long that the read has been counted as unanswered.
+    fn is_overdue(&self) -> bool {
+        self.has_waited > BODY_MAY_TAKE
+    }
+
+    fn has_served_in_the_end(&self) -> bool {
+        let is_served = self.outcome.is_some_and(|outcome| !outcome.is_failure());
+        is_served && self.waits_since.is_none() && self.has_waited <= PEOPLE_WAIT_FOR
+    }
+
     fn follow<Error>(&mut self, part: &Poll<Option<Result<Bytes, Error>>>) {
         if part.is_pending() {
             self.waits_since.get_or_insert_with(Instant::now);
@@ -175,7 +191,9 @@ impl Arrival {
 
         match part {
             Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
-            Poll::Ready(None) if self.expected.is_some() => self.outcome = Some(ReadOutcome::Failed),
+            Poll::Ready(None) if self.expected.is_some_and(|shape| shape != Shape::NotFound) => {
+                self.outcome = Some(ReadOutcome::Failed)
+            }
             Poll::Ready(Some(Ok(data))) if self.expected.is_some() => self.look_at_beginning(data),
             _ => {}
         }
@@ -190,13 +208,16 @@ impl Arrival {
 
         let begins_with = |beginning: &str| beginning.bytes().zip(data).all(|(expected, byte)| expected == *byte);
         let (is_list, is_object) = (begins_with("[") || begins_with("null"), begins_with("{"));
-        let has_changes = || data.windows(CHANGES_FIELD.len()).any(|part| part == CHANGES_FIELD);
+        let has = |word: &str| is_object && data.windows(word.len()).any(|part| part == word.as_bytes());
         match expected {
             Shape::Object if is_object => {}
             Shape::List | Shape::ListOrChanges if is_list => {}
-            Shape::ListOrChanges if is_object && has_changes() => {}
+            Shape::ListOrChanges if has(r#""changed""#) => {}
             // It may be an error of a proxy. A page then asks for the whole list, which decides.
             Shape::ListOrChanges if is_object => self.outcome = None,
+            Shape::NotFound if has(r#""not_found""#) => self.outcome = None,
+            // The route may be missing, so it stays a refusal.
+            Shape::NotFound => {}
             _ => self.outcome = Some(ReadOutcome::Failed),
         }
     }
@@ -238,6 +259,9 @@ impl Drop for Reading {
     fn drop(&mut self) {
         let outcome = match &self.phase {
             Phase::Asked => self.outcome_of_leaving(self.began),
+            Phase::Arriving(arrival) if arrival.is_overdue() => {
+                arrival.has_served_in_the_end().then_some(ReadOutcome::ServedLate)
+            }
             Phase::Arriving(Arrival { waits_since: Some(since), .. }) => self.outcome_of_leaving(*since),
             Phase::Arriving(Arrival { outcome: Some(ReadOutcome::Served), .. })
                 if self.is_abandoned && self.began.elapsed() >= PROMPT_WITHIN =>
@@ -245,240 +269,9 @@ impl Drop for Reading {
                 Some(ReadOutcome::Abandoned { was_served: true })
             }
             Phase::Arriving(arrival) => arrival.outcome,
-            Phase::Counted => None,
         };
         if let Some(outcome) = outcome {
             self.count(outcome);
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use axum::body::Body;
-    use axum::response::Html;
-    use axum::{Json, Router};
-    use futures_util::StreamExt as _;
-
-    use super::*;
-    use crate::gateway::Target;
-    use crate::testing::{VISITOR, configuration, gateway, get, serve};
-
-    impl Tally {
-        pub fn read_outcomes(&self) -> Vec<(Step, ReadOutcome)> {
-            self.reads.iter().map(|read| (read.kind, read.outcome)).collect()
-        }
-    }
-
-    #[test]
-    fn a_read_of_departures_or_seats_counts_if_it_is_served_fails_is_refused_or_is_waited_for_in_vain() {
-        let tally = Arc::default();
-        let read = |rest: &str| {
-            Reading::begin(
-                &get("/", &[]),
-                &format!("/api/integrated/vehicles{rest}"),
-                b"",
-                VISITOR.address,
-                &tally,
-                ANSWERS_WITHIN,
-            )
-        };
-        assert!(read("/7").is_none());
-
-        let answers =
-            [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 401), ("", 404), ("", 503), ("", 501), ("", 520)];
-        for (rest, status) in answers {
-            read(rest).unwrap().hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
-        }
-        drop(read(""));
-        read("").unwrap().patience = Duration::ZERO;
-        let mut late = read("").unwrap();
-        late.due -= 2 * ANSWERS_WITHIN;
-        late.hear(StatusCode::OK, &HeaderMap::new());
-        drop(late);
-
-        let expected = [
-            (Step::Load(Read::Departures), ReadOutcome::Served),
-            (Step::Load(Read::Seats), ReadOutcome::Failed),
-            (Step::Load(Read::Seats), ReadOutcome::Refused),
-            (Step::Load(Read::Departures), ReadOutcome::Refused),
-            (Step::Load(Read::Departures), ReadOutcome::Refused),
-            (Step::Load(Read::Departures), ReadOutcome::Refused),
-            (Step::Load(Read::Departures), ReadOutcome::Failed),
-            (Step::Load(Read::Departures), ReadOutcome::Unanswered),
-            (Step::Load(Read::Departures), ReadOutcome::ServedLate),
-        ];
-        assert_eq!(locked(&tally).read_outcomes(), expected);
-    }
-
-    /// Returns a read of these seats that has begun so many seconds ago.
-    fn waiting_for(seats: u8, seconds: u64, tally: &Arc<Mutex<Tally>>) -> Reading {
-        let call = format!("/api/integrated/vehicles/{seats}/seats");
-        let mut reading = Reading::begin(&get("/", &[]), &call, b"", VISITOR.address, tally, ANSWERS_WITHIN).unwrap();
-        reading.began -= Duration::from_secs(seconds);
-        reading
-    }
-
-    /// Regression test: bookings were said to work while a load balancer gave up on all seats after 3 s.
-    #[test]
-    fn reads_that_one_client_waits_for_and_leaves_are_one_abandoned_order_even_if_the_node_serves_them() {
-        let tally = Arc::default();
-        drop(waiting_for(1, 3, &tally));
-        let mut followed = waiting_for(2, 3, &tally);
-        followed.note_leaving();
-        followed.hear(StatusCode::OK, &HeaderMap::new());
-        drop(followed);
-
-        let reads = &locked(&tally).reads;
-        let expected = [false, true].map(|was_served| ReadOutcome::Abandoned { was_served });
-        assert_eq!(Vec::from_iter(reads.iter().map(|read| read.outcome)), expected);
-        assert_eq!(reads[0].order, reads[1].order);
-    }
-
-    /// Regression test: "Bookings are failing", because probes gave up on departures that took 1.5 s.
-    #[test]
-    fn a_read_that_its_client_has_left_is_served_if_the_node_answers_within_two_seconds() {
-        let tally = Arc::default();
-        let mut followed = waiting_for(1, 1, &tally);
-        followed.note_leaving();
-        followed.hear(StatusCode::OK, &HeaderMap::new());
-        drop(followed);
-        assert_eq!(locked(&tally).read_outcomes(), [(Step::Load(Read::Seats), ReadOutcome::Served)]);
-    }
-
-    /// Regression test: bookings were said to work while the departures arrived at 60 bytes a second.
-    #[test]
-    fn a_body_that_keeps_the_gateway_waiting_for_ten_seconds_in_all_is_unanswered_once_and_at_that_time() {
-        let tally = Arc::default();
-        let mut reading = waiting_for(1, 0, &tally);
-        reading.hear(StatusCode::OK, &HeaderMap::new());
-        let counted = [3, 3, 3, 3, 3].map(|seconds| {
-            if let Phase::Arriving(arrival) = &mut reading.phase {
-                arrival.waits_since = Instant::now().checked_sub(Duration::from_secs(seconds));
-            }
-            reading.follow::<()>(&Poll::Ready(Some(Ok("[".into()))));
-            locked(&tally).reads.len()
-        });
-        assert_eq!(counted, [0, 0, 0, 1, 1]);
-
-        reading.follow::<()>(&Poll::Ready(None));
-        drop(reading);
-        assert_eq!(locked(&tally).read_outcomes(), [(Step::Load(Read::Seats), ReadOutcome::Unanswered)]);
-    }
-
-    /// Regression test: everything was said to work while nobody could sign in.
-    #[test]
-    fn a_sign_in_counts_unless_the_backend_finds_a_mistake_in_it() {
-        let (tally, mut head) = (Arc::default(), get("/", &[]));
-        head.method = Method::POST;
-        for status in [200, 400, 401, 429, 500] {
-            let mut sign_in =
-                Reading::begin(&head, "/api/auth/login", b"", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
-            sign_in.hear(StatusCode::from_u16(status).unwrap(), &HeaderMap::new());
-        }
-
-        let expected =
-            [ReadOutcome::Served, ReadOutcome::Refused, ReadOutcome::Failed].map(|outcome| (Step::SignIn, outcome));
-        assert_eq!(locked(&tally).read_outcomes(), expected);
-    }
-
-    #[test]
-    fn a_sign_in_has_failed_if_its_body_is_no_object() {
-        let mut head = get("/", &[]);
-        head.method = Method::POST;
-        for (body, is_served) in [(" {\"token\"", true), ("[]", false), ("null", false), ("Back soon", false)] {
-            let tally = Arc::default();
-            let mut sign_in =
-                Reading::begin(&head, "/api/auth/login", b"", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
-            sign_in.hear(StatusCode::OK, &HeaderMap::new());
-            sign_in.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
-            drop(sign_in);
-            assert_eq!(locked(&tally).reads[0].outcome == ReadOutcome::Served, is_served, "{body}");
-        }
-    }
-
-    /// Regression test: on a sound cluster, the node that open pages asked for changes "failed requests" after a minute.
-    #[test]
-    fn the_changes_of_the_departures_are_served_as_an_object_or_as_the_whole_list() {
-        let cases = [
-            ("?changedSince=7", r#"{"changed":[],"count":29}"#, Some(ReadOutcome::Served)),
-            ("?node-key=a&changedSince=7", r#"{ "count": 29, "changed": ["#, Some(ReadOutcome::Served)),
-            ("?changedSince=7", "[", Some(ReadOutcome::Served)),
-            ("?changedSince=7", r#"{"error":"upstream unavailable"}"#, None),
-            ("?changedSince=7", r#"Nothing "changed""#, Some(ReadOutcome::Failed)),
-            ("", r#"{"changed":[],"count":29}"#, Some(ReadOutcome::Failed)),
-        ];
-        for (query, body, outcome) in cases {
-            let (tally, call) = (Arc::default(), format!("/api/integrated/vehicles{query}"));
-            let mut read = Reading::begin(&get("/", &[]), &call, b"", VISITOR.address, &tally, ANSWERS_WITHIN).unwrap();
-            read.hear(StatusCode::OK, &HeaderMap::new());
-            read.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
-            drop(read);
-            assert_eq!(locked(&tally).reads.first().map(|read| read.outcome), outcome, "{query} {body}");
-        }
-    }
-
-    #[test]
-    fn sign_ins_to_one_account_are_of_one_order_whatever_their_passwords() {
-        let mut head = get("/", &[]);
-        head.method = Method::POST;
-        let order = |email: &str, password: &str| {
-            let body = serde_json::json!({ "email": email, "password": password }).to_string();
-            Reading::begin(&head, "/api/auth/login", body.as_bytes(), VISITOR.address, &Arc::default(), ANSWERS_WITHIN)
-                .unwrap()
-                .order
-        };
-
-        assert_eq!(order("a@example.test", "one"), order("a@example.test", "other"));
-        assert_ne!(order("a@example.test", "one"), order("b@example.test", "one"));
-    }
-
-    #[test]
-    fn reads_are_of_one_order_if_one_client_asks_for_one_list_with_one_token() {
-        let order = |rest: &str, client: [u8; 4], token| {
-            let (head, call) = (get("/", &[("authorization", token)]), format!("/api/integrated/vehicles{rest}"));
-            Reading::begin(&head, &call, b"", client.into(), &Arc::default(), ANSWERS_WITHIN).unwrap().order
-        };
-
-        let first = order("/7/seats", [10, 0, 0, 1], "a");
-        assert_eq!(order("/7/seats?since=3", [10, 0, 0, 1], "a"), first);
-        assert_ne!(order("/8/seats", [10, 0, 0, 1], "a"), first);
-        assert_ne!(order("/7/seats", [10, 0, 0, 2], "a"), first);
-        assert_ne!(order("/7/seats", [10, 0, 0, 1], "b"), first);
-    }
-
-    /// Regression test: everything was said to work while a proxy cut off the seats.
-    #[tokio::test]
-    async fn a_read_has_failed_if_its_body_breaks_off_or_is_no_list() {
-        let breaking = async || {
-            let parts = futures_util::stream::iter([Ok("["), Err("cut")]);
-            Body::from_stream(parts.then(async |part| {
-                tokio::task::yield_now().await;
-                part
-            }))
-        };
-        let cases = [
-            (Router::new().fallback(Json([1])), ReadOutcome::Served),
-            (Router::new().fallback(Html("Welcome")), ReadOutcome::Failed),
-            (Router::new().fallback("no healthy upstream"), ReadOutcome::Failed),
-            (Router::new().fallback(r#"{"error": "upstream unavailable"}"#), ReadOutcome::Failed),
-            (Router::new().fallback(""), ReadOutcome::Failed),
-            (Router::new().fallback("\n"), ReadOutcome::Failed),
-            (Router::new().fallback(StatusCode::NO_CONTENT), ReadOutcome::Served),
-            (Router::new().fallback("null\n"), ReadOutcome::Served),
-            (Router::new().fallback(([("content-type", "application/json")], "<error/>")), ReadOutcome::Failed),
-            (Router::new().fallback("\u{feff}\n [1]"), ReadOutcome::Served),
-            (Router::new().fallback(([("content-encoding", "br")], "unreadable here")), ReadOutcome::Served),
-            (Router::new().fallback(breaking), ReadOutcome::Failed),
-        ];
-
-        for (node, outcome) in cases {
-            let gateway = gateway(&configuration(&serve(node).await, ""));
-            let target = Target::Node { index: 0, call: "/api/integrated/vehicles" };
-            let response = gateway.answer(target, get("/", &[]), Bytes::new(), VISITOR, None).await;
-            let _ = axum::body::to_bytes(response.into_body(), usize::MAX).await;
-
-            assert_eq!(locked(&gateway.nodes[0].attempts).read_outcomes(), [(Step::Load(Read::Departures), outcome)]);
         }
     }
 }
