@@ -52,6 +52,31 @@ fn use_vehicles(chosen: Memo<Option<String>>) -> Remote<Vec<OnSale>> {
     Query::of_lists(|api| async move { Ok(api.offers().await?.map(on_offer)) }).paced(pause).start()
 }
 
+/// Follows the seats of the `chosen` vehicle. It has none while it is withdrawn.
+fn use_plan(chosen: Memo<Option<String>>, vehicles: Remote<Vec<OnSale>>) -> Remote<SeatPlan> {
+    let withdrawn = StoredValue::new(None::<String>);
+    let plan = Query::keyed(chosen, move |api, chosen| async move {
+        let Some(vehicle_id) = chosen else { return Ok(Partial::whole(SeatPlan::default())) };
+        // A gateway cannot tell the refusal of these seats from a broken route, so the list has to show that they are back.
+        let was_withdrawn = withdrawn.try_get_value().flatten().is_some_and(|id| id == vehicle_id);
+        if was_withdrawn && is_withdrawn(api, &vehicle_id).await {
+            return Ok(Partial::whole(SeatPlan::new(vehicle_id, Vec::new())));
+        }
+
+        withdrawn.try_set_value(None);
+        match api.seats(&vehicle_id).await {
+            Ok(seats) => Ok(seats.map(|seats| SeatPlan::new(vehicle_id, seats))),
+            Err(ApiError::Refused { status: 404 | 410, .. }) if is_withdrawn(api, &vehicle_id).await => {
+                withdrawn.try_set_value(Some(vehicle_id.clone()));
+                vehicles.refresh();
+                Ok(Partial::whole(SeatPlan::new(vehicle_id, Vec::new())))
+            }
+            Err(error) => Err(error),
+        }
+    });
+    plan.every(SEATS_PAUSE).start()
+}
+
 /// Returns whether the vehicle is known not to be on offer.
 async fn is_withdrawn(api: ApiService, vehicle_id: &str) -> bool {
     let is_it = |vehicle: &Vehicle| vehicle.id == vehicle_id && vehicle.published;
@@ -92,18 +117,7 @@ impl Booking {
         let vehicle_id = use_query_value("vehicle");
         let navigate = use_navigate();
         let vehicles = use_vehicles(vehicle_id);
-        let plan = Query::keyed(vehicle_id, move |api, chosen| async move {
-            let Some(vehicle_id) = chosen else { return Ok(Partial::whole(SeatPlan::default())) };
-            match api.seats(&vehicle_id).await {
-                Ok(seats) => Ok(seats.map(|seats| SeatPlan::new(vehicle_id, seats))),
-                Err(ApiError::Refused { status: 404 | 410, .. }) if is_withdrawn(api, &vehicle_id).await => {
-                    vehicles.refresh();
-                    Ok(Partial::whole(SeatPlan::new(vehicle_id, Vec::new())))
-                }
-                Err(error) => Err(error),
-            }
-        });
-        let plan = plan.every(SEATS_PAUSE).start();
+        let plan = use_plan(vehicle_id, vehicles);
         let now = use_clock();
         let on_sale = move || vehicles.value().try_get_untracked().flatten().map(vehicles_in);
         let trips = MyTrips::new(on_sale, |next, _, _| in_sight(next)).with_companies();

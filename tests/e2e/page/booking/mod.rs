@@ -126,7 +126,7 @@ async fn a_departure_of_the_past_is_not_listed_and_cannot_be_booked() {
 
 /// Regression test: the link to a departure that was withdrawn displayed an error about the server.
 #[tokio::test]
-async fn a_withdrawn_departure_says_so() {
+async fn a_withdrawn_departure_says_so_and_its_seats_are_not_asked_for_until_it_is_back() {
     let world = World::start().await;
     let client = world.cluster.client(0).expect("a client").login_demo("provider").await.expect("the account signs in");
     client
@@ -138,6 +138,18 @@ async fn a_withdrawn_departure_says_so() {
     world.give_session("user").await;
     world.open("/user?vehicle=v-mtl-qc").await;
     world.browser.wait_for_text("[data-testid=seats-summary]", "Ce départ n’est plus proposé").await;
+
+    let refusals = "return performance.getEntriesByType('resource')
+                        .filter(one => one.name.includes('v-mtl-qc/seats') && one.responseStatus === 404).length";
+    let before = world.browser.run(refusals).await;
+    let lists = "performance.getEntriesByType('resource').filter(one => one.name.includes('vehicles?')).length";
+    let asked = world.browser.evaluate(lists).await;
+    world.browser.wait_for("further rounds", &format!("return {lists} >= {asked} + 2")).await;
+    assert!(before != 0 && world.browser.run(refusals).await == before, "{before} at first");
+
+    let published = client.post("/api/integrated/vehicles/v-mtl-qc/publish", &()).await.expect("an answer");
+    published.success().expect("a change");
+    world.browser.wait_for_element("[data-testid=seat]").await;
 }
 
 /// Reloads the page as if the request for the `wanted` reservation were in progress.
