@@ -183,6 +183,7 @@ impl Ledger {
         match read.outcome {
             ReadOutcome::Served | ReadOutcome::ServedLate => self.shutout.serve(kind, now),
             ReadOutcome::Refused => {}
+            _ if read.is_refresh => {}
             _ => self.shutout.fail(node, kind, read, is_telling, now),
         }
     }

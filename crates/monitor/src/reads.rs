@@ -101,6 +101,8 @@ pub struct ReadAttempt {
     pub order: u64,
     pub began: Timestamp,
     pub outcome: ReadOutcome,
+    /// It asks only what has changed. Its traveller has the list already, and can book without it.
+    pub is_refresh: bool,
 }
 
 impl ReadAttempt {

@@ -171,7 +171,7 @@ impl Gateway {
         self.reads.push((
             began + effect.took(),
             node,
-            ReadAttempt { kind: Step::Load(kind), order: traveller, began, outcome },
+            ReadAttempt { kind: Step::Load(kind), order: traveller, began, outcome, is_refresh: false },
         ));
         effect
     }
@@ -187,7 +187,11 @@ impl Gateway {
 
     /// Passes on a sign-in that has this `outcome` at its node.
     pub fn sign_in(&mut self, node: usize, outcome: ReadOutcome, began: Timestamp) {
-        self.reads.push((began, node, ReadAttempt { kind: Step::SignIn, order: began.as_millis(), began, outcome }));
+        self.reads.push((
+            began,
+            node,
+            ReadAttempt { kind: Step::SignIn, order: began.as_millis(), began, outcome, is_refresh: false },
+        ));
     }
 
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.

@@ -15,7 +15,7 @@ use crate::rules::after;
 pub fn count(ledger: &mut Ledger, page: &Page, at: u64, (node, kind, outcome): (usize, Read, ReadOutcome)) {
     ledger.count_read(
         node,
-        ReadAttempt { kind: Step::Load(kind), order: 0, began: second(at), outcome },
+        ReadAttempt { kind: Step::Load(kind), order: 0, began: second(at), outcome, is_refresh: false },
         page.status(),
         second(at),
     );
@@ -113,7 +113,7 @@ fn shuts_out(status: &Status, reads: &[(usize, Read, ReadOutcome)]) -> bool {
     let mut ledger = Ledger::default();
     for at in 1..30 {
         for &(node, kind, outcome) in reads {
-            let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
+            let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome, is_refresh: false };
             ledger.count_read(node, read, status, second(at));
         }
         ledger.count(&[], status, second(at));
@@ -165,7 +165,8 @@ fn an_outage_goes_on_while_travellers_fail_at_the_next_step_and_ends_if_they_do_
                 Attempt { booking: None, caller: None, order: 0, began: second(at), outcome: Outcome::Failed };
             ledger.count(&Vec::from_iter((at == 2).then_some((0, attempt))), page.status(), second(at));
             for (kind, outcome) in reads {
-                let read = ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome };
+                let read =
+                    ReadAttempt { kind: Step::Load(kind), order: at, began: second(at), outcome, is_refresh: false };
                 (0..3).for_each(|node| ledger.count_read(node, read, page.status(), second(at)));
             }
             failures = ledger.review(second(at)).failures;
@@ -214,7 +215,13 @@ fn nodes_that_fail_sign_ins_are_blamed_for_that_although_those_who_have_signed_i
     let mut ledger = Ledger::default();
     for at in 1..30 {
         for node in 0..3 {
-            let failed = ReadAttempt { kind: Step::SignIn, order: at, began: second(at), outcome: ReadOutcome::Failed };
+            let failed = ReadAttempt {
+                kind: Step::SignIn,
+                order: at,
+                began: second(at),
+                outcome: ReadOutcome::Failed,
+                is_refresh: false,
+            };
             ledger.count_read(node, failed, page.status(), second(at));
         }
         count(&mut ledger, &page, at, (2, Read::Seats, ReadOutcome::Failed));
@@ -252,7 +259,13 @@ fn the_failed_sign_ins_of_one_traveller_are_held_against_no_node() {
     let page = after(0, &[]);
     let mut ledger = Ledger::default();
     for at in 1..30 {
-        let failed = ReadAttempt { kind: Step::SignIn, order: 0, began: second(at), outcome: ReadOutcome::Unanswered };
+        let failed = ReadAttempt {
+            kind: Step::SignIn,
+            order: 0,
+            began: second(at),
+            outcome: ReadOutcome::Unanswered,
+            is_refresh: false,
+        };
         ledger.count_read(0, failed, page.status(), second(at));
     }
     assert!(ledger.review(second(30)).failing_nodes.is_empty());
@@ -347,7 +360,8 @@ fn one_client_that_is_refused_or_travellers_who_are_served_at_the_second_node_le
         let mut ledger = Ledger::default();
         for at in (1..100).step_by(10) {
             let (kind, order) = (Step::Load(Read::Seats), if is_one_client { 0 } else { at });
-            let refused = ReadAttempt { kind, order, began: second(at), outcome: ReadOutcome::Refused };
+            let refused =
+                ReadAttempt { kind, order, began: second(at), outcome: ReadOutcome::Refused, is_refresh: false };
             ledger.count_read(0, refused, page.status(), second(at));
             assert!(!ledger.review(second(at)).has_unserved, "at {at} s");
 
@@ -367,7 +381,12 @@ fn a_doubt_from_before_a_stop_outlasts_it_and_the_failures_that_begin_it_do_not(
         let mut ledger = Ledger::default();
         let mut refuse_and_follow = |at, status| {
             let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Refused);
-            ledger.count_read(0, ReadAttempt { kind, order: at, began: second(at), outcome }, status, second(at));
+            ledger.count_read(
+                0,
+                ReadAttempt { kind, order: at, began: second(at), outcome, is_refresh: false },
+                status,
+                second(at),
+            );
             ledger.count(&[], status, second(at));
         };
         (first..10).for_each(|at| refuse_and_follow(at, well.status()));
@@ -401,11 +420,37 @@ fn bookings_are_in_doubt_while_the_gateway_refuses_the_reads_of_several_travelle
         let mut ledger = Ledger::default();
         for at in 1..10 {
             let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Refused);
-            ledger.count_stray_read(ReadAttempt { kind, order: at % travellers, began: second(at), outcome });
+            ledger.count_stray_read(ReadAttempt {
+                kind,
+                order: at % travellers,
+                began: second(at),
+                outcome,
+                is_refresh: false,
+            });
         }
         assert_eq!(ledger.review(second(10)).has_unserved, is_in_doubt);
 
         count(&mut ledger, &page, 11, (0, Read::Seats, ReadOutcome::Served));
         assert!(!ledger.review(second(12)).has_unserved);
+    }
+}
+
+/// Regression test: "Travellers cannot load the departures", while only the requests for their changes hung.
+#[test]
+fn requests_for_changes_that_fail_at_every_node_are_held_against_the_nodes_but_are_no_outage() {
+    let page = after(0, &[]);
+    for is_refresh in [false, true] {
+        let mut ledger = Ledger::default();
+        for at in 1..=20 {
+            let (kind, outcome) = (Step::Load(Read::Departures), ReadOutcome::Unanswered);
+            for node in page.cluster.nodes() {
+                let read = ReadAttempt { kind, order: at, began: second(at), outcome, is_refresh };
+                ledger.count_read(node, read, page.status(), second(at));
+            }
+            ledger.count(&[], page.status(), second(at));
+        }
+
+        let Experience { failing_nodes, failures, .. } = ledger.review(second(20));
+        assert_eq!((failing_nodes.len(), failures.is_some()), (page.cluster.nodes().len(), !is_refresh));
     }
 }

@@ -100,7 +100,12 @@ fn a_node_that_is_out_of_service_is_needed_for_ten_minutes_after_it_has_served_a
         ledger.count(&[], page.status(), second(0));
         count(&mut ledger, &page, 1, (2, served, ReadOutcome::Served));
         let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Unanswered);
-        ledger.count_read(0, ReadAttempt { kind, order: 0, began: second(0), outcome }, page.status(), second(5));
+        ledger.count_read(
+            0,
+            ReadAttempt { kind, order: 0, began: second(0), outcome, is_refresh: false },
+            page.status(),
+            second(5),
+        );
         let mut needed_at = |at| {
             ledger.count(&[], page.status(), second(at));
             needed(&mut ledger, at)
@@ -116,7 +121,12 @@ fn ask(ledger: &mut Ledger, page: &Page, at: u64, step: Option<Step>, (node, is_
         return;
     };
     let outcome = if is_served { ReadOutcome::Served } else { ReadOutcome::Failed };
-    ledger.count_read(node, ReadAttempt { kind, order: at, began: second(at), outcome }, page.status(), second(at));
+    ledger.count_read(
+        node,
+        ReadAttempt { kind, order: at, began: second(at), outcome, is_refresh: false },
+        page.status(),
+        second(at),
+    );
     blamed_after(ledger, page, (at, at), &[]);
 }
 
@@ -368,9 +378,12 @@ impl Site {
             let ledger = &mut self.ledgers[node % gateways];
             let outcome = fault.filter(|_| node != server).unwrap_or(ReadOutcome::Served);
             match errand {
-                Some(kind) => {
-                    ledger.count_read(node, ReadAttempt { kind, order: self.now, began, outcome }, status, began)
-                }
+                Some(kind) => ledger.count_read(
+                    node,
+                    ReadAttempt { kind, order: self.now, began, outcome, is_refresh: false },
+                    status,
+                    began,
+                ),
                 None => ledger.count(&[(node, attempt_like(outcome, self.now))], status, began),
             }
         }

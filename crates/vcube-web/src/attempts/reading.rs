@@ -20,6 +20,7 @@ use super::{GIVEN_UP_AFTER, HASHER, MOST_KEPT, PROMPT_WITHIN, Tally, caller, is_
 use crate::{clock, headers, locked};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+const CHANGES_FIELD: &[u8] = br#""changed""#;
 /// For how long in all the gateway may wait for the parts of a body until the read counts as unanswered.
 const BODY_MAY_TAKE: Duration = ANSWERS_WITHIN.saturating_mul(2);
 /// If it ends within this time, it then counts as served late too. A page goes on for minutes while any part arrives, but people do not.
@@ -43,7 +44,7 @@ pub struct Reading {
     phase: Phase,
 }
 
-/// What a page can use as the body of a response.
+/// What a page can use as the body of a success.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shape {
     Object,
@@ -51,8 +52,6 @@ enum Shape {
     List,
     /// A backend that does not know `changedSince` sends the whole list.
     ListOrChanges,
-    /// The node's word that a departure is no longer offered. Its provider has withdrawn it while a page had it open.
-    NotFound,
 }
 
 enum Phase {
@@ -65,7 +64,7 @@ enum Phase {
 struct Arrival {
     /// `None` for a response that says nothing about the node.
     outcome: Option<ReadOutcome>,
-    /// That of the body, if it can be read here and has yet to show it.
+    /// That of the body of a success, if it can be read here and has yet to show it.
     expected: Option<Shape>,
     /// Since when the gateway waits for the node, as opposed to its client.
     waits_since: Option<Instant>,
@@ -118,9 +117,7 @@ impl Reading {
     /// Takes the head of the response.
     pub fn hear(&mut self, status: StatusCode, headers: &HeaderMap) {
         let needs_body = status.is_success() && status != StatusCode::NO_CONTENT;
-        let may_be_withdrawn = status == StatusCode::NOT_FOUND && self.kind == Step::Load(Read::Seats);
-        let expected = if may_be_withdrawn { Some(Shape::NotFound) } else { needs_body.then_some(self.shape) };
-        let expected = expected.filter(|_| !headers.contains_key(CONTENT_ENCODING));
+        let expected = (needs_body && !headers.contains_key(CONTENT_ENCODING)).then_some(self.shape);
         // Nobody waits for a body that is known to be empty.
         let is_empty = needs_body && headers.get(CONTENT_LENGTH).is_some_and(|length| length == "0");
         let media_type = headers::media_type(headers);
@@ -166,7 +163,8 @@ impl Reading {
         let mut tally = locked(&self.tally);
         if tally.reads.len() < MOST_KEPT {
             let began = clock::now().saturating_sub(self.began.elapsed());
-            tally.reads.push(ReadAttempt { kind: self.kind, order, began, outcome });
+            let is_refresh = self.shape == Shape::ListOrChanges;
+            tally.reads.push(ReadAttempt { kind: self.kind, order, began, outcome, is_refresh });
         }
     }
 }
@@ -191,9 +189,7 @@ impl Arrival {
 
         match part {
             Poll::Ready(Some(Err(_))) => self.outcome = Some(ReadOutcome::Failed),
-            Poll::Ready(None) if self.expected.is_some_and(|shape| shape != Shape::NotFound) => {
-                self.outcome = Some(ReadOutcome::Failed)
-            }
+            Poll::Ready(None) if self.expected.is_some() => self.outcome = Some(ReadOutcome::Failed),
             Poll::Ready(Some(Ok(data))) if self.expected.is_some() => self.look_at_beginning(data),
             _ => {}
         }
@@ -208,16 +204,13 @@ impl Arrival {
 
         let begins_with = |beginning: &str| beginning.bytes().zip(data).all(|(expected, byte)| expected == *byte);
         let (is_list, is_object) = (begins_with("[") || begins_with("null"), begins_with("{"));
-        let has = |word: &str| is_object && data.windows(word.len()).any(|part| part == word.as_bytes());
+        let has_changes = || is_object && data.windows(CHANGES_FIELD.len()).any(|part| part == CHANGES_FIELD);
         match expected {
             Shape::Object if is_object => {}
             Shape::List | Shape::ListOrChanges if is_list => {}
-            Shape::ListOrChanges if has(r#""changed""#) => {}
+            Shape::ListOrChanges if has_changes() => {}
             // It may be an error of a proxy. A page then asks for the whole list, which decides.
             Shape::ListOrChanges if is_object => self.outcome = None,
-            Shape::NotFound if has(r#""not_found""#) => self.outcome = None,
-            // The route may be missing, so it stays a refusal.
-            Shape::NotFound => {}
             _ => self.outcome = Some(ReadOutcome::Failed),
         }
     }

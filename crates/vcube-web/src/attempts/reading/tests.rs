@@ -115,27 +115,6 @@ fn a_body_that_keeps_the_gateway_waiting_for_ten_seconds_in_all_is_unanswered_th
     }
 }
 
-/// Regression test: "No node has served the last travellers", because two had a departure open that its provider had withdrawn.
-#[test]
-fn seats_that_are_not_found_count_as_refused_unless_the_node_says_so_in_the_words_of_the_contract() {
-    let refused = Some(ReadOutcome::Refused);
-    let cases = [
-        (r#"{"error":"not_found","message":"There is no such vehicle."}"#, None),
-        (r#"{"status":404,"error":"Not Found"}"#, refused),
-        ("404 page not found", refused),
-        ("", refused),
-    ];
-    for (body, outcome) in cases {
-        let tally = Arc::default();
-        let mut reading = waiting_for(1, 0, &tally);
-        reading.hear(StatusCode::NOT_FOUND, &HeaderMap::new());
-        reading.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
-        reading.follow::<()>(&Poll::Ready(None));
-        drop(reading);
-        assert_eq!(locked(&tally).reads.first().map(|read| read.outcome), outcome, "{body}");
-    }
-}
-
 /// Regression test: everything was said to work while nobody could sign in.
 #[test]
 fn a_sign_in_counts_unless_the_backend_finds_a_mistake_in_it() {
@@ -184,7 +163,8 @@ fn the_changes_of_the_departures_are_served_as_an_object_or_as_the_whole_list() 
         read.hear(StatusCode::OK, &HeaderMap::new());
         read.follow::<()>(&Poll::Ready(Some(Ok(body.into()))));
         drop(read);
-        assert_eq!(locked(&tally).reads.first().map(|read| read.outcome), outcome, "{query} {body}");
+        let counted = locked(&tally).reads.first().map(|read| (read.outcome, read.is_refresh));
+        assert_eq!(counted, outcome.map(|outcome| (outcome, !query.is_empty())), "{query} {body}");
     }
 }
 
