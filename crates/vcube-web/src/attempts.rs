@@ -19,7 +19,6 @@ use monitor::{ANSWERS_WITHIN, Outcome, ReadAttempt};
 use ring::digest::{Context, SHA256};
 use serde_json::Value;
 
-use crate::failure::OfFullGateway;
 use crate::{clock, headers, locked};
 pub use reading::Reading;
 pub use replays::Replays;
@@ -129,12 +128,12 @@ impl Attempt {
         self.is_abandoned = true;
     }
 
-    pub fn end<Body>(mut self, response: &Response<Body>, body: &[u8]) {
-        if response.extensions().get::<OfFullGateway>().is_some() {
-            self.end = End::With(Outcome::Blocked);
-            return;
-        }
+    /// Ends an attempt that the gateway has no room for, which says nothing about the node.
+    pub fn block(mut self) {
+        self.end = End::With(Outcome::Blocked);
+    }
 
+    pub fn end<Body>(mut self, response: &Response<Body>, body: &[u8]) {
         // Outside the sample, a taken seat counts like any other refusal.
         let body = if self.identity.is_some() { body } else { &[] };
         self.end = End::of(response.status(), headers::media_type(response.headers()), body);

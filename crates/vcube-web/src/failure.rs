@@ -45,10 +45,6 @@ pub enum Failure {
     TimedOut(Duration),
 }
 
-/// Marks the response of a gateway that has no room for a call, which says nothing about the node.
-#[derive(Clone, Copy)]
-pub struct OfFullGateway;
-
 impl Failure {
     pub fn response(self) -> Response {
         let (status, code) = match self {
@@ -71,9 +67,6 @@ impl Failure {
             _ => {}
         }
         let mut response = (status, axum::Json(body)).into_response();
-        if matches!(self, Self::Busy) {
-            response.extensions_mut().insert(OfFullGateway);
-        }
         let headers = response.headers_mut();
         headers::for_client(headers);
         match self {

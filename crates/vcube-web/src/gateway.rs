@@ -73,7 +73,9 @@ pub(crate) enum Target<'a> {
         call: &'a str,
     },
     /// It has the key of a machine that this gateway does not list.
-    NotListed,
+    NotListed {
+        call: &'a str,
+    },
     NoSuchCall,
 }
 
@@ -143,7 +145,7 @@ impl Gateway {
         let Some((position, call)) = split_position(target) else { return Some(Target::NoSuchCall) };
 
         Some(match key {
-            Some(key) => self.index_of(&key).map_or(Target::NotListed, |index| Target::Node { index, call }),
+            Some(key) => self.index_of(&key).map_or(Target::NotListed { call }, |index| Target::Node { index, call }),
             None if position < self.nodes.len() => Target::Node { index: position, call },
             None => Target::NoSuchCall,
         })
@@ -160,7 +162,9 @@ impl Gateway {
     ) -> Response {
         let (index, call) = match target {
             Target::Node { index, call } => (index, call),
-            Target::NotListed => return self.strays.turn_away(&head, &body, caller.address, self.page_timeout),
+            Target::NotListed { call } => {
+                return self.strays.turn_away(&head, call, &body, caller.address, self.page_timeout);
+            }
             Target::NoSuchCall => return Failure::NoSuchCall.response(),
         };
 
@@ -179,11 +183,10 @@ impl Gateway {
             response => (response, Bytes::new()),
         };
 
-        let mut response = response.unwrap_or_else(Failure::response);
+        let mut response = watch.end(response, &whole);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
-        watch.end(&response, &whole);
         response
     }
 

@@ -1,8 +1,6 @@
-use axum::body::Body;
 use axum::http::Request;
 
 use super::*;
-use crate::failure::Failure;
 use crate::testing::VISITOR;
 
 const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -265,15 +263,4 @@ fn the_attempts_of_two_travellers_are_never_of_one_booking() {
     };
 
     assert_ne!(booking("Bearer one"), booking("Bearer other"));
-}
-
-/// Regression test: a sound leader "failed bookings", because the gateway was full for the first attempt and not for the second.
-#[test]
-fn a_booking_that_the_gateway_has_no_room_for_is_blocked_and_so_not_held_against_its_node() {
-    let tally = Arc::default();
-    for response in [Failure::Busy.response(), answer(503, "application/json").map(|()| Body::empty())] {
-        begin(&head(Method::POST, Some("k")), "/reservations/", b"", &tally).unwrap().end(&response, b"");
-    }
-    let outcomes = Vec::from_iter(taken(&tally).attempts.iter().map(|attempt| attempt.outcome));
-    assert_eq!(outcomes, [Outcome::Blocked, Outcome::Unavailable]);
 }

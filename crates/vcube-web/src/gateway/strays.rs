@@ -25,11 +25,9 @@ impl Strays {
     }
 
     /// Returns the refusal of a request, and counts it if a traveller needs it in order to book.
-    pub fn turn_away(&self, head: &Parts, body: &[u8], client: IpAddr, page_timeout: Duration) -> Response {
+    pub fn turn_away(&self, head: &Parts, call: &str, body: &[u8], client: IpAddr, page_timeout: Duration) -> Response {
         let response = Failure::NotListed.response();
-        let target = head.uri.path().strip_prefix(super::PREFIX).and_then(super::split_position);
-        let reading = target.and_then(|(_, call)| Reading::begin(head, call, body, client, &self.tally, page_timeout));
-        if let Some(mut reading) = reading {
+        if let Some(mut reading) = Reading::begin(head, call, body, client, &self.tally, page_timeout) {
             reading.hear(response.status(), response.headers());
             self.logged.call_once(|| {
                 tracing::warn!(

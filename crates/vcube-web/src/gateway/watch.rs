@@ -98,21 +98,25 @@ impl Watch {
         }
     }
 
-    /// Takes the response, and its `body` if that has been waited for.
-    pub fn end<B>(self, response: &Response<B>, body: &[u8]) {
-        if let Some(attempt) = self.attempt {
-            attempt.end(response, body);
+    /// Takes the answer, and its `body` if that has been waited for. Returns the response for the client.
+    pub fn end(self, answer: Answer<Body>, body: &[u8]) -> Response<Body> {
+        let is_gateway_full = matches!(answer, Err(Failure::Busy));
+        let response = answer.unwrap_or_else(Failure::response);
+        match self.attempt {
+            Some(attempt) if is_gateway_full => attempt.block(),
+            Some(attempt) => attempt.end(&response, body),
+            None => {}
         }
         if let Some(mut reading) = self.reading {
             reading.hear(response.status(), response.headers());
         }
+        response
     }
 
+    /// Like [`Self::end`], for a call whose client has left.
     fn end_with(self, answer: Answer<Bytes>) {
-        match answer {
-            Ok(response) => self.end(&response, response.body()),
-            Err(failure) => self.end(&failure.response(), &[]),
-        }
+        let body = answer.as_ref().map(|response| response.body().clone()).unwrap_or_default();
+        self.end(answer.map(|response| response.map(Body::from)), &body);
     }
 
     async fn follow<B: Send + 'static>(&mut self, answer: BoxFuture<'static, Answer<B>>, rest: Rest<B>) -> Answer<B> {
@@ -253,7 +257,7 @@ mod tests {
     use std::convert::Infallible;
 
     use axum::Router;
-    use axum::http::Request;
+    use axum::http::{Request, StatusCode};
     use futures_util::{FutureExt as _, StreamExt as _, stream};
     use monitor::{Outcome, Read, ReadOutcome, Step};
     use tokio::sync::{Notify, oneshot};
@@ -262,6 +266,7 @@ mod tests {
     use super::*;
     use crate::gateway::{Gateway, Target};
     use crate::locked;
+    use crate::server::places::Places;
     use crate::testing::{VISITOR, configuration, gateway, nodes, serve};
 
     /// Regression test: the seats took 4.4 s at every node, and those that pages asked second and third "failed requests".
@@ -365,6 +370,21 @@ mod tests {
             let outcomes: Vec<_> = locked(&gateway.nodes[0].attempts).attempts.iter().map(|one| one.outcome).collect();
             assert_eq!(outcomes, [outcome]);
         }
+    }
+
+    /// Regression test: a sound leader "failed bookings", because the gateway was full for the first attempt and not for the second.
+    #[tokio::test]
+    async fn a_booking_that_the_gateway_has_no_room_for_is_blocked_and_so_not_held_against_its_node() {
+        let node = Router::new().fallback(StatusCode::SERVICE_UNAVAILABLE);
+        let gateway = gateway(&configuration(&serve(node).await, ""));
+        for places in [Some(Places::new(0)), None] {
+            let target = Target::Node { index: 0, call: "/reservations/" };
+            let head = Request::post("/").body(()).unwrap().into_parts().0;
+            assert_eq!(gateway.answer(target, head, Bytes::new(), VISITOR, places.as_ref()).await.status(), 503);
+        }
+
+        let outcomes = Vec::from_iter(locked(&gateway.nodes[0].attempts).attempts.iter().map(|one| one.outcome));
+        assert_eq!(outcomes, [Outcome::Blocked, Outcome::Unavailable]);
     }
 
     /// Regression test: "Bookings are failing", while every page found its reservation at once.
