@@ -53,22 +53,21 @@ impl Stop<'_> {
         // A stop may be dated from a little before the last booking.
         let began = self.tracks.stopped.problem().map(|stop| stop.since);
         let has_booked_since = began.is_some_and(|at| self.tracks.experience.sent_at > Some(at + LOSS_SHOWS_WITHIN));
+        let is_lost_leader_in_use = self.is_lost_leader_in_use();
+        let is_refuted = disproved_at.is_some() || (is_lost_leader_in_use && self.may_miss_bookings());
         Judgement {
-            finding: if disproved_at.is_some() { Finding::Absent } else { self.without_disproof(by_checks) },
+            finding: if is_refuted { Finding::Absent } else { self.without_disproof(by_checks) },
             by_checks,
             disproved_at,
             is_over: disproved_at.is_some() && (is_off_record || has_booked_since),
             is_way_at_fault: self.is_way_at_fault(),
-            is_lost_leader_in_use: self.is_lost_leader_in_use(),
+            is_lost_leader_in_use,
         }
     }
 
     fn without_disproof(&self, by_checks: Finding) -> Finding {
         // A gateway that has just started may have yet to find a stop again.
         if self.is_left_to_gateways() && self.tracks.stopped.recorded().is_none() {
-            return Finding::Absent;
-        }
-        if self.is_lost_leader_in_use() && self.may_miss_bookings() {
             return Finding::Absent;
         }
         if self.agrees_with_record(by_checks) {

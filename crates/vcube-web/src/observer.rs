@@ -8,7 +8,7 @@ mod words;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Key, Ledger, Monitor, Observation, Outcome, Status};
+use monitor::{Account, Key, Ledger, Monitor, Observation, Outcome, ReadAttempt, Status};
 use status_record::{Kind, LastRun};
 
 use crate::attempts::{Attempts, Replays};
@@ -34,6 +34,15 @@ pub struct Observer {
     replays: Replays,
     /// Only the program has one, because it checks the nodes regularly.
     pub record: Option<Record>,
+}
+
+/// Whom the gateway has turned away itself, so that no node's tally has them.
+#[derive(Default)]
+pub struct TurnedAway {
+    /// It has no room for some visitors, and does not know what they wanted.
+    pub is_full: bool,
+    /// The reads for a node that is not in the list, since the last review.
+    pub strays: Vec<ReadAttempt>,
 }
 
 /// A time in which the same nodes are watched without a break.
@@ -165,20 +174,14 @@ impl Observer {
         (self.run.reviewed + REVIEW_EVERY).since(clock::now())
     }
 
-    /// Takes the reads that were refused because their node is not in the list.
-    pub fn count_strays(&mut self, reads: Vec<monitor::ReadAttempt>) {
-        reads.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
-    }
-
-    /// Makes a review unless the last one still holds, so that a flood of probes costs little. A gateway that `is_full` turns visitors
-    /// away, whose requests no ledger sees.
-    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling], is_full: impl FnOnce() -> bool) {
+    /// Makes a review unless the last one still holds, so that a flood of probes costs little.
+    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling], turned_away: impl FnOnce() -> TurnedAway) {
         if self.holds_for().is_zero() || !self.status().is_checked() || !self.run.goes_on(nodes, clock::now()) {
-            self.review(nodes, siblings, is_full());
+            self.review(nodes, siblings, turned_away());
         }
     }
 
-    fn review(&mut self, nodes: &[Node], siblings: &[Sibling], is_full: bool) {
+    fn review(&mut self, nodes: &[Node], siblings: &[Sibling], turned_away: TurnedAway) {
         let (reviewed, now) = (self.run.reviewed, clock::now());
         let others = Clocks::of_others(siblings, now);
         let has_jumped =
@@ -200,6 +203,7 @@ impl Observer {
         self.run.reviewed = now;
         self.run.pauses.note(reviewed..now);
 
+        turned_away.strays.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();
         let booked_here_at = self.run.ledger.succeeded_here_at();
@@ -209,7 +213,7 @@ impl Observer {
         let healths = self.identify(nodes);
         let mut observations = self.run.observe(nodes, &healths, siblings, self.record.as_ref());
         let mut experience = self.run.ledger.review(now);
-        experience.has_unserved |= is_full;
+        experience.has_unserved |= turned_away.is_full;
         observations.push(Observation::Bookings(experience));
         self.run.monitor.handle(observations, now);
 

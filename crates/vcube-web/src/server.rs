@@ -17,7 +17,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-use crate::observer::Observer;
+use crate::observer::{Observer, TurnedAway};
 use crate::proxies::TrustedProxies;
 use crate::record::Record;
 use crate::responder::Responder;
@@ -161,8 +161,9 @@ impl Shared {
     pub fn observed(&self) -> (MutexGuard<'_, Observer>, Arc<Responder>) {
         let mut observer = locked(&self.observer);
         let responder = self.responder();
-        observer.count_strays(responder.gateway.strays.take());
-        observer.review_if_due(&responder.gateway.nodes, &responder.gateway.siblings, || self.places.is_full());
+        let gateway = &responder.gateway;
+        let turned_away = || TurnedAway { is_full: self.places.is_full(), strays: gateway.strays.take() };
+        observer.review_if_due(&gateway.nodes, &gateway.siblings, turned_away);
         (observer, responder)
     }
 

@@ -137,7 +137,7 @@ mod tests {
         for (report, is_reached) in [(Some(json!({})), true), (None, false)] {
             let (observer, nodes) = (with_entries(0), nodes("http://a"));
             nodes[0].hear(&[report]);
-            locked(&observer).review_if_due(&nodes, &[], || false);
+            locked(&observer).review_if_due(&nodes, &[], Default::default);
 
             let page: serde_json::Value =
                 serde_json::from_str(&body(&observer, TurnedAway::default(), "").unwrap()).unwrap();
