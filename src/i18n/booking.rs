@@ -156,15 +156,15 @@ texts! {
                 many: t("Les places {0} ne sont pas réservées. {1}"),
             },
             Counted { one: t("Seat {0} is not booked. {1}"), many: t("Seats {0} are not booked. {1}") };
-        /// For requests that were lost. Value: the seats.
+        /// For requests that were lost, or that a node has failed. Value: the seats.
         no_response: Counted<1> =
             Counted {
-                one: t("La place {0} n’est pas réservée, car la connexion a été interrompue. Réservez-la à nouveau."),
-                many: t("Les places {0} ne sont pas réservées, car la connexion a été interrompue. Réservez-les à nouveau."),
+                one: t("La place {0} n’est pas réservée, car la demande n’a pas abouti. Réservez-la à nouveau."),
+                many: t("Les places {0} ne sont pas réservées, car la demande n’a pas abouti. Réservez-les à nouveau."),
             },
             Counted {
-                one: t("Seat {0} is not booked, because the connection was interrupted. Book it again."),
-                many: t("Seats {0} are not booked, because the connection was interrupted. Book them again."),
+                one: t("Seat {0} is not booked, because the request did not go through. Book it again."),
+                many: t("Seats {0} are not booked, because the request did not go through. Book them again."),
             };
         /// For the seats that are booked while others of the same order are not. Value: the seats.
         keep_booked: Counted<1> =

@@ -21,7 +21,7 @@ pub enum NotBooked {
     Withdrawn,
     /// The vehicle has left.
     Departed,
-    /// The request got no response, and the seat is free.
+    /// The request got no clear answer, and the seat is free.
     NoResponse,
     /// The price, the time or a place is no longer the one that the traveller saw.
     TermsChanged,

@@ -345,7 +345,7 @@ mod tests {
     fn each_reason_for_a_seat_that_is_not_booked_has_its_own_sentence() {
         for (why, words) in [
             (NotBooked::Taken, "Les places 1A, 1B viennent d’être prises"),
-            (NotBooked::NoResponse, "Les places 1A, 1B ne sont pas réservées, car la connexion"),
+            (NotBooked::NoResponse, "Les places 1A, 1B ne sont pas réservées, car la demande"),
             (NotBooked::Withdrawn, "Ce départ n’est plus proposé"),
             (NotBooked::Departed, "Ce départ a déjà eu lieu"),
             (NotBooked::Other(ApiError::NoLeader), "Les places 1A, 1B ne sont pas réservées. "),
