@@ -49,9 +49,9 @@ pub const OF_PAGES: Journeys = &[
         "/user",
         &[
             "booking::a_seat_is_booked_shown_and_cancelled",
-            "booking::departures_are_searched_and_sorted_and_the_url_keeps_it_over_a_choice_and_a_reload",
+            "booking::departures::departures_are_searched_and_sorted_and_the_url_keeps_it_over_a_choice_and_a_reload",
             "booking::several_seats::three_seats_are_booked_by_a_call_each_and_leave_the_url",
-            "booking::a_departure_of_the_past_is_not_listed_and_cannot_be_booked",
+            "booking::departures::a_departure_of_the_past_is_not_listed_and_cannot_be_booked",
             "interface::accessibility::a_traveller_without_a_mouse_goes_from_a_departure_straight_to_its_seats_and_books",
         ],
     ),
@@ -142,7 +142,7 @@ const OF_FAULTS: Journeys = &[
         &["failover::lines::a_node_that_answers_health_checks_only_is_not_healthy_until_it_serves"],
     ),
     ("a node is slow", &["operator::truth::a_slow_leader_and_a_dead_follower_are_two_incidents_and_two_alerts"]),
-    ("a node lags", &["booking::a_stored_ticket_is_not_hidden_by_a_node_that_is_behind"]),
+    ("a node lags", &["booking::outdated::a_stored_ticket_is_not_hidden_by_a_node_that_is_behind"]),
     (
         "a node belongs to another cluster",
         &[

@@ -1,7 +1,9 @@
 //! A user reserves seats while nodes fail. Afterwards, each reservation exists exactly once according to another
 //! node.
 
+pub mod departures;
 pub mod histories;
+pub mod outdated;
 pub mod removals;
 pub mod several_seats;
 pub mod tickets;
@@ -103,53 +105,6 @@ async fn a_seat_is_booked_shown_and_cancelled() {
     world.browser.run("document.querySelector('[data-testid=reservation] button').focus()").await;
     world.browser.click("[data-testid=reservation] button").await;
     world.browser.wait_for_element("#reservations-title:focus").await;
-}
-
-/// Regression test: a bus that had left on the day before was booked.
-#[tokio::test]
-async fn a_departure_of_the_past_is_not_listed_and_cannot_be_booked() {
-    let world = World::start().await;
-    let client = world.cluster.client(0).expect("a client").login_demo("provider").await.expect("the account signs in");
-    let mut vehicle = client.vehicle("v-mtl-qc").await.expect("a vehicle");
-    vehicle.departure_time = Some("2026-01-02T10:20:00Z".to_owned());
-    let changed = client.put("/api/integrated/vehicles/v-mtl-qc", &vehicle).await.expect("an answer");
-    changed.success().expect("a change");
-    world.log_in("user").await;
-    world.browser.wait_for_element(VEHICLE).await;
-    assert_eq!(world.browser.count("[data-vehicle-id=v-mtl-qc]").await, 0);
-    world.open("/user?vehicle=v-mtl-qc").await;
-    world.browser.wait_for_text("[data-testid=has-left]:not([hidden])", "2 janvier 2026").await;
-    world.browser.wait_for_element("[data-testid=seat]").await;
-    assert_eq!(world.browser.count("[data-testid=seat] input:enabled").await, 0);
-    assert_eq!(world.browser.count(".reserve-bar[hidden]").await, 1);
-}
-
-/// Regression test: the link to a departure that was withdrawn displayed an error about the server.
-#[tokio::test]
-async fn a_withdrawn_departure_says_so_and_its_seats_are_not_asked_for_until_it_is_back() {
-    let world = World::start().await;
-    let client = world.cluster.client(0).expect("a client").login_demo("provider").await.expect("the account signs in");
-    client
-        .post("/api/integrated/vehicles/v-mtl-qc/unpublish", &())
-        .await
-        .expect("an answer")
-        .success()
-        .expect("a change");
-    world.give_session("user").await;
-    world.open("/user?vehicle=v-mtl-qc").await;
-    world.browser.wait_for_text("[data-testid=seats-summary]", "Ce départ n’est plus proposé").await;
-
-    let refusals = "return performance.getEntriesByType('resource')
-                        .filter(one => one.name.includes('v-mtl-qc/seats') && one.responseStatus === 404).length";
-    let before = world.browser.run(refusals).await;
-    let lists = "performance.getEntriesByType('resource').filter(one => one.name.includes('vehicles?')).length";
-    let asked = world.browser.evaluate(lists).await;
-    world.browser.wait_for("further rounds", &format!("return {lists} >= {asked} + 2")).await;
-    assert!(before != 0 && world.browser.run(refusals).await == before, "{before} at first");
-
-    let published = client.post("/api/integrated/vehicles/v-mtl-qc/publish", &()).await.expect("an answer");
-    published.success().expect("a change");
-    world.browser.wait_for_element("[data-testid=seat]").await;
 }
 
 /// Reloads the page as if the request for the `wanted` reservation were in progress.
@@ -411,54 +366,6 @@ async fn a_booking_that_waits_in_an_outage_is_sent_while_the_nodes_are_still_rec
     assert_eq!(world.browser.run("return window.states").await, json!(["recovering"]));
 }
 
-/// Books a seat that one node never hears of, and kills the two others.
-async fn booked_and_only_a_node_left_that_is_behind() -> World {
-    let world = World::with(ClusterOptions { with_links: true, ..ClusterOptions::default() }, Look::default()).await;
-    world.log_in("user").await;
-    world.wait_until_all_healthy().await;
-    let leader = world.cluster.leader().await.expect("a leader");
-    let behind = (leader + 1) % 3;
-    for other in (0..3).filter(|other| *other != behind) {
-        world.cluster.cut(other, behind).unwrap();
-        world.cluster.cut(behind, other).unwrap();
-    }
-    let seat = choose_seat(&world).await;
-    world.browser.click("[data-testid=reserve]").await;
-    wait_until_mine(&world, &seat).await;
-    world
-        .browser
-        .wait_for("the page has no older data", "return !document.querySelector('[data-testid=outdated]')")
-        .await;
-    world.browser.wait_for("the ticket is stored", "return /COMMITTED/.test(sessionStorage['vcube.tickets'])").await;
-    for other in (0..3).filter(|other| *other != behind) {
-        world.cluster.kill(other).unwrap();
-    }
-    world
-}
-
-#[tokio::test]
-async fn a_list_that_is_older_than_what_the_page_has_shown_says_so_and_does_not_free_a_booked_seat() {
-    let world = booked_and_only_a_node_left_that_is_behind().await;
-    world.browser.wait_for_element("[data-testid=outdated]").await;
-    world.browser.wait_for_element(".section:has([data-testid=seat]) [data-testid=outdated]").await;
-    assert_eq!(world.browser.count("[data-testid=seat][data-mine=true][data-available=false]").await, 1);
-}
-
-/// Regression test: the page said that there were no upcoming trips.
-#[tokio::test]
-async fn a_stored_ticket_is_not_hidden_by_a_node_that_is_behind() {
-    let world = booked_and_only_a_node_left_that_is_behind().await;
-    world.open("/trips").await;
-    world.browser.wait_for_element("[data-testid=trips][data-state=ready] [data-testid=outdated]").await;
-    assert_eq!(world.browser.count("[data-testid=trip] [data-testid=reservation][data-status=COMMITTED]").await, 1);
-
-    answer_with(&world.browser, "throw new TypeError('Failed to fetch')").await;
-    world.browser.reload().await;
-    for words in ["Montréal → Québec", "Navettes du Fleuve", "Place 1A", "Dernière mise à jour"] {
-        world.browser.wait_for_text("[data-testid=trips][data-state=stale] [data-testid=trip]", words).await;
-    }
-}
-
 #[tokio::test]
 async fn a_token_that_expires_under_a_booking_leads_back_to_the_seat_and_books_it_once() {
     let options = ClusterOptions { token_ttl_secs: Some(10), ..ClusterOptions::default() };
@@ -484,59 +391,4 @@ async fn a_token_that_expires_under_a_booking_leads_back_to_the_seat_and_books_i
     world.browser.click("[data-testid=reserve]").await;
     wait_until_mine(&world, &seat).await;
     assert_eq!(times_held(&world, 1, "user", &seat).await, 1);
-}
-
-#[tokio::test]
-async fn the_back_button_and_a_link_lead_to_the_same_departure() {
-    let world = World::start().await;
-    world.log_in("user").await;
-    let [first, second] = ["v-mtl-qc", "v-qc-mtl"].map(|id| format!("{VEHICLE}[data-vehicle-id={id}]"));
-    world.browser.click(&first).await;
-    world.browser.wait_for_element(FREE_SEAT).await;
-    let address = world.browser.address().await;
-    world.browser.click(&second).await;
-    world.browser.wait_for_element(&format!("{second}[aria-current]")).await;
-    world.browser.back().await;
-    world.browser.wait_for_element(&format!("{first}[aria-current]")).await;
-    world.open(&address).await;
-    world.browser.wait_for_element(FREE_SEAT).await;
-}
-
-/// Regression test: words of two fields found nothing.
-#[tokio::test]
-async fn departures_are_searched_and_sorted_and_the_url_keeps_it_over_a_choice_and_a_reload() {
-    let world = World::start().await;
-    world.log_in("user").await;
-    let found = async |ids: &str| {
-        let script = format!(
-            "return [...document.querySelectorAll('{VEHICLE}')].map(one => one.dataset.vehicleId).sort().join(' ') === '{ids}'"
-        );
-        world.browser.wait_for(ids, &script).await;
-    };
-    world.browser.type_into("[data-testid=search-from]", "montreal quebec").await;
-    found("v-mtl-qc").await;
-    world.browser.run("document.querySelector('[data-testid=search-from]').select()").await;
-    world.browser.type_into("[data-testid=search-from]", "no such place").await;
-    world.browser.wait_for_element("[data-testid=none-found]:not([hidden])").await;
-    world.open("/user?to=Montr%C3%A9al&sort=price").await;
-    found("v-gat-mtl v-qc-mtl").await;
-    world.browser.click(VEHICLE).await;
-    world.browser.wait_for_element(FREE_SEAT).await;
-    let address = world.browser.address().await;
-    assert!(address.contains("sort=price") && address.contains("to="), "{address}");
-    world.browser.reload().await;
-    world.browser.wait_for_element("[data-testid=vehicle][aria-current]").await;
-    let free = "return /\\d/.test(document.querySelector('[data-testid=vehicle-seats]').textContent)";
-    world.browser.wait_for("free seats in the list", free).await;
-    // A link of an earlier version has one field for all places.
-    world.open("/user?place=sherbrooke").await;
-    found("v-mtl-shk").await;
-    world.open("/user?sort=price").await;
-    let sorted = "const prices = [...document.querySelectorAll('[data-testid=vehicle-price]')] \
-                    .map(price => parseFloat(price.textContent.match(/[\\d,]+/)[0].replace(',', '.'))); \
-                  return prices.length > 1 && prices.every((price, index) => !index || prices[index - 1] <= price)";
-    world.browser.wait_for("the cheapest departure first", sorted).await;
-    world.open("/user?day=2020-01-01").await;
-    world.browser.click("[data-testid=other-day]").await;
-    world.browser.wait_for_element(VEHICLE).await;
 }

@@ -45,7 +45,6 @@ async fn a_fresh_browser_lists_what_happened_in_a_night_without_any_page() {
 
 /// Regression test: the gateway took each answer with changes for a failed read. Only a real page asks for those.
 #[tokio::test]
-#[ignore = "asks for longer than a gateway needs to blame a node"]
 async fn a_page_that_keeps_asking_for_the_changes_of_the_departures_causes_no_incident() {
     let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
     let night = Night::begin(&cluster.urls()).await;
