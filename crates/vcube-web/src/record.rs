@@ -150,8 +150,11 @@ impl Record {
             self.booked_at = Some(review.now);
             self.note_last_booking();
         }
-        if let Some(writer) = self.writer.as_ref().filter(|_| has_news) {
-            writer.save_now();
+        if let Some(writer) = &self.writer {
+            writer.notice_hang();
+            if has_news {
+                writer.save_now();
+            }
         }
     }
 

@@ -4,6 +4,7 @@
 //! open, the one in the folder is tried every second. Once it can be read, the memory joins it, and what it is missing is saved
 //! in one transaction. The start of the program is only the first such attempt.
 
+mod condition;
 mod error;
 mod file;
 mod folder;
@@ -12,12 +13,11 @@ use std::path::Path;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, SyncSender};
 use std::sync::{Arc, Mutex};
 use std::thread;
-use std::time::Duration;
-
-use status_record::Storage;
+use std::time::{Duration, Instant};
 
 use super::content::Content;
 use crate::locked;
+use condition::Condition;
 use error::Error;
 use file::File;
 use folder::{Folder, Stamps};
@@ -31,6 +31,7 @@ const CLOSE_WITHIN: Duration = Duration::from_secs(5);
 pub struct Writer {
     wake: Option<SyncSender<()>>,
     closed: Receiver<()>,
+    condition: Arc<Mutex<Condition>>,
 }
 
 impl Writer {
@@ -39,6 +40,7 @@ impl Writer {
         let mut disk = Disk::new(folder, content);
         disk.open_and_save();
 
+        let condition = Arc::clone(&disk.condition);
         let (wake, woken) = mpsc::sync_channel(1);
         let (confirm_closed, closed) = mpsc::channel();
         thread::spawn(move || {
@@ -49,7 +51,12 @@ impl Writer {
             // If this fails, the program has given up waiting.
             let _ = confirm_closed.send(());
         });
-        Self { wake: Some(wake), closed }
+        Self { wake: Some(wake), closed, condition }
+    }
+
+    /// Call this regularly, because the thread cannot say so itself.
+    pub fn notice_hang(&self) {
+        locked(&self.condition).notice_hang(Instant::now());
     }
 
     pub fn save_now(&self) {
@@ -86,7 +93,7 @@ struct Disk {
     seen: Stamps,
     /// Files that could not be understood. They are read again when they have changed.
     unreadable: Option<Stamps>,
-    logged: String,
+    condition: Arc<Mutex<Condition>>,
 }
 
 impl Disk {
@@ -94,12 +101,12 @@ impl Disk {
         let folder = Folder::new(folder);
         Self {
             seen: folder.stamps(),
+            condition: Arc::new(Mutex::new(Condition::new(folder.file(), content))),
             folder,
             content: Arc::clone(content),
             file: None,
             abandoned: None,
             unreadable: None,
-            logged: String::new(),
         }
     }
 
@@ -117,8 +124,9 @@ impl Disk {
     }
 
     fn open_and_save(&mut self) {
+        locked(&self.condition).begin_save(Instant::now());
         let result = self.try_to_save().map_err(|error| self.folder.cause_of(error));
-        self.report(result);
+        locked(&self.condition).end_save(result);
     }
 
     fn try_to_save(&mut self) -> Result<(), Error> {
@@ -161,26 +169,6 @@ impl Disk {
         Ok(())
     }
 
-    /// Publishes where the record is kept, and logs a change.
-    fn report(&mut self, result: Result<(), Error>) {
-        locked(&self.content).storage = result.as_ref().map_or_else(Error::storage, |()| Storage::Disk);
-
-        let path = self.folder.file();
-        let line = match &result {
-            Ok(()) => format!("The record is kept in {}.", path.display()),
-            Err(error) => error.explain(&path),
-        };
-        if line == self.logged {
-            return;
-        }
-
-        match result {
-            Ok(()) => tracing::info!("{line}"),
-            Err(_) => tracing::error!("{line} What happens now is kept in memory, and saved as soon as possible."),
-        }
-        self.logged = line;
-    }
-
     fn close(mut self) {
         let mut result = self.try_to_save();
         if matches!(result, Err(Error::Replaced)) {
@@ -202,7 +190,7 @@ impl Disk {
 mod tests {
     use std::fs;
 
-    use status_record::Entry;
+    use status_record::{Entry, Storage};
 
     use super::super::content::Machine;
     use super::*;

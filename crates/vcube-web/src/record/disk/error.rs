@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use rusqlite::ErrorCode;
 use status_record::Storage;
 
+use super::condition::SAVES_WITHIN;
 use super::file::VERSION;
 
 #[derive(Debug, thiserror::Error)]
@@ -16,6 +17,8 @@ pub enum Error {
     NoFolder(PathBuf),
     #[error("it was removed or changed from outside")]
     Replaced,
+    #[error("the disk has not answered for {} s", SAVES_WITHIN.as_secs())]
+    Hangs,
     #[error("{0}")]
     Database(#[from] rusqlite::Error),
     #[error("{0}")]
@@ -34,7 +37,7 @@ impl Error {
     pub fn storage(&self) -> Storage {
         match self {
             Self::Access { source, .. } if source.kind() == ErrorKind::StorageFull => Storage::Full,
-            Self::Access { .. } | Self::NoFolder(_) | Self::Replaced => Storage::Unwritable,
+            Self::Access { .. } | Self::NoFolder(_) | Self::Replaced | Self::Hangs => Storage::Unwritable,
             Self::Json(_) | Self::Damaged(_) => Storage::Damaged,
             Self::LaterVersion(_) => Storage::LaterVersion,
             Self::Database(error) => match error.sqlite_error_code() {
