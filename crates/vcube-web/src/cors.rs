@@ -56,12 +56,8 @@ impl Cors {
 
     /// Answers a preflight, and a call from a foreign page. Any other call loses its origin and goes on.
     pub fn intercept(&self, head: &mut Parts, caller: Caller) -> Option<Response> {
-        let origin = head.headers.get(ORIGIN)?;
-        if self.allowed(&head.headers).is_none() && !headers::is_from_this_site(head, caller) {
-            self.strangers.report(&String::from_utf8_lossy(origin.as_bytes()), |origin| {
-                format!("Refused a page at {origin}; if it is yours, add it to --origin, or correct --gateway.")
-            });
-            self.refusals.note(clock::now());
+        head.headers.get(ORIGIN)?;
+        if self.note_stranger(head, caller) {
             return Some(Failure::ForeignOrigin.response());
         }
         if is_preflight(head) {
@@ -69,6 +65,20 @@ impl Cors {
         }
         head.headers.remove(ORIGIN);
         None
+    }
+
+    /// Logs and counts a request from a foreign page, whose browser hides any response from it. Returns whether it is one.
+    pub fn note_stranger(&self, head: &Parts, caller: Caller) -> bool {
+        let Some(origin) = head.headers.get(ORIGIN) else { return false };
+        if self.allowed(&head.headers).is_some() || headers::is_from_this_site(head, caller) {
+            return false;
+        }
+
+        self.strangers.report(&String::from_utf8_lossy(origin.as_bytes()), |origin| {
+            format!("Refused a page at {origin}; if it is yours, add it to --origin, or correct --gateway.")
+        });
+        self.refusals.note(clock::now());
+        true
     }
 
     /// Returns whether it has refused many pages since the last booking through this gateway.

@@ -90,8 +90,13 @@ impl Responder {
         if head.method != Method::GET && head.method != Method::HEAD {
             return Failure::WrongMethod(HeaderValue::from_static("GET, HEAD")).response();
         }
-        if let Some(cors) = self.cors.as_ref().filter(|_| head.uri.path() == "/config.json") {
-            cors.note_start(&head, caller);
+        if let Some(cors) = &self.cors {
+            // A page that has been refused once makes no further calls here, and only probes.
+            if head.uri.path() == "/healthz" {
+                cors.note_stranger(&head, caller);
+            } else if head.uri.path() == "/config.json" {
+                cors.note_start(&head, caller);
+            }
         }
         let mut response = match head.uri.path() {
             "/healthz" => state(StatusCode::OK, "ok".into()),

@@ -10,8 +10,8 @@ use failover::Timestamp;
 
 use crate::locked;
 
-/// A single page that is refused tries more often than this within [`COUNTED_FOR`].
-const MANY: usize = 20;
+/// A single page that is refused tries more often than this within [`COUNTED_FOR`]. It takes the gateway for down, and only probes it.
+const MANY: usize = 5;
 const COUNTED_FOR: Duration = Duration::from_secs(60);
 /// A shorter time without a booking is usual on a busy site.
 const BOOKINGS_PAUSE_FOR: Duration = Duration::from_secs(12);
@@ -43,7 +43,7 @@ mod tests {
 
     /// Regression test: "Everything is working", while the gateways refused every traveller.
     #[test]
-    fn refusals_are_many_from_twenty_within_a_minute_in_which_nobody_books() {
+    fn refusals_are_many_from_five_within_a_minute_in_which_nobody_books() {
         let second = |second: u64| Timestamp::from_millis(second * 1_000);
         let are_many = |refused_at: std::ops::Range<u64>, booked_at: Option<u64>, now| {
             let refusals = Refusals::default();
@@ -51,11 +51,11 @@ mod tests {
             refusals.are_many(booked_at.map(second), second(now))
         };
 
-        assert!(are_many(100..120, None, 120));
+        assert!(are_many(100..105, None, 120));
         assert!(are_many(100..200, Some(150), 200));
-        assert!(!are_many(100..119, None, 120), "too few");
-        assert!(!are_many(100..120, None, 160), "they have ceased");
-        assert!(!are_many(100..120, Some(105), 120), "somebody has booked");
+        assert!(!are_many(100..104, None, 120), "too few");
+        assert!(!are_many(100..105, None, 160), "they have ceased");
+        assert!(!are_many(100..110, Some(105), 120), "somebody has booked");
     }
 
     #[test]

@@ -128,13 +128,15 @@ async fn an_address_that_is_not_listed_is_logged_once_and_strangers_cannot_fill_
     assert_eq!(lines.map(|line| log.matches(line).count()), [1, 1, 64, 1, 1], "{log}");
 }
 
+/// Regression test: "Bookings are working", because the refused pages took the gateways for down, and only probed them.
 #[tokio::test]
 async fn the_record_says_that_pages_are_refused_without_their_address_until_the_options_are_read_again() {
     let (gateway, ..) = of_site(&format!("--node http://{}", dead().await)).await;
     let record = async || gateway.ask("GET /status.json", &[]).await.text;
-    for _ in 0..20 {
+    for request in ["GET /node/0/api/health", "GET /healthz", "GET /healthz", "GET /healthz", "GET /healthz"] {
+        gateway.ask("GET /healthz", &[]).await;
         assert!(record().await.contains(r#""refusesPages":false"#));
-        gateway.ask("GET /node/0/api/health", &[("origin", "http://stranger.example")]).await;
+        gateway.ask(request, &[("origin", "http://stranger.example")]).await;
     }
     let text = record().await;
     assert!(text.contains(r#""refusesPages":true"#) && !text.contains("stranger"), "{text}");
