@@ -226,6 +226,9 @@ texts! {
         find_cause_of: Template<1> =
             t("Examinez {0}\u{a0}: journal et réseau, avant tout redémarrage."),
             t("Look at the log and the network of {0} before any restart.");
+        correct_list_or_follow =
+            "Corrigez la liste des nœuds. Si le cluster a été recréé, choisissez «\u{a0}Utiliser ce cluster\u{a0}».",
+            "Correct the list of nodes. If the cluster has been recreated, select “Use this cluster”.";
         correct_list = "Corrigez la liste des nœuds.", "Correct the list of nodes.";
     }
 }

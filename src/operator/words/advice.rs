@@ -42,6 +42,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
     let nodes = with_article(&advice.nodes);
     let count = advice.nodes.len();
     let problem = advice.problems.first();
+    let is_of_other_cluster = problem.is_some_and(|problem| problem.fault == Fault::OtherCluster);
 
     match advice.remedy {
         Remedy::Wait => text.wait.to_owned(),
@@ -57,6 +58,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
         Remedy::Unknown if count == 0 && status.answering() == 0 => text.find_nodes.to_owned(),
         Remedy::Unknown if count == 0 => text.find_cause.to_owned(),
         Remedy::Unknown => text.find_cause_of.fill([&nodes]),
+        Remedy::CorrectList if status.is_outsider && is_of_other_cluster => text.correct_list_or_follow.to_owned(),
         Remedy::CorrectList => text.correct_list.to_owned(),
         Remedy::RepairLink => match problem.map(|problem| (problem.key.subject(), problem.fault)) {
             Some((Subject::Node(node), Fault::CutOff)) if count == 1 && !status.cut_off_from(node).is_empty() => {
@@ -171,5 +173,14 @@ mod tests {
 
         let known = [(Key::CutOff(1), Fault::CutOff, Remedy::RepairLink), (Key::Link(1, 2), link, Remedy::RepairLink)];
         assert_eq!(first(with_problems(&known)), "Check the network between node 1 and node 2, then their logs.");
+    }
+
+    #[test]
+    fn another_cluster_may_be_a_new_one_only_if_it_has_taken_the_place_of_the_old() {
+        for is_outsider in [false, true] {
+            let status = with_problems(&[(Key::Misconfigured(1), Fault::OtherCluster, Remedy::CorrectList)]);
+            let status = changed(status, |status| status.is_outsider = is_outsider);
+            assert_eq!(english(|| remedy(&status.advice[0], &status)).contains("“Use this cluster”"), is_outsider);
+        }
     }
 }
