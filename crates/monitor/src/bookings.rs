@@ -421,14 +421,18 @@ impl Ledger {
         let may_be_copy =
             attempt.outcome == Outcome::Abandoned && self.repetitions.last_answer_until(now) > Some(attempt.began);
         let row = row.filter(|_| !is_overtaken && !may_be_copy);
+        let is_fault_of_node = has_taken_part && is_fault_of_node(attempt.outcome, node, status);
         if let Some(row) = row {
             self.streak_of(row).fail(attempt, now);
+            // A faulty request may be answered with 500, but it does not make the leader unavailable.
+            if is_fault_of_node && attempt.outcome == Outcome::Unavailable {
+                self.streak_of(row).rule_out_mistakes();
+            }
         }
 
         if has_taken_part {
             self.failing.insert(node);
         }
-        let is_fault_of_node = has_taken_part && is_fault_of_node(attempt.outcome, node, status);
         if is_fault_of_node {
             self.suspects.entry(node).or_default().fail(attempt, self.are_gateways_parted, now);
         }

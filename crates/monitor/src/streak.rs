@@ -41,6 +41,8 @@ pub struct Streak {
     unanswered: u32,
     /// Who has made them, as long as that is one and the same.
     sole_caller: Option<u64>,
+    /// No mistake of a traveller explains one of them.
+    is_beyond_mistakes: bool,
     /// When the first of them was sent, and when the first and the last have ended.
     sent: Timestamp,
     first: Timestamp,
@@ -94,7 +96,13 @@ impl Streak {
     /// Returns whether they are more than one traveller's mistakes, even if too few for a problem. Timeouts are no mistake, but for
     /// one traveller they may come from a seat that is locked.
     pub fn leaves_doubt(&self) -> bool {
-        (self.sole_caller.is_none() && self.lasted() >= FAILING_FOR) || self.unanswered >= TELLING_ATTEMPTS
+        let may_be_mistakes = self.sole_caller.is_some() && !self.is_beyond_mistakes;
+        (!may_be_mistakes && self.lasted() >= FAILING_FOR) || self.unanswered >= TELLING_ATTEMPTS
+    }
+
+    /// Records that the last of them has failed in a way that no traveller brings about.
+    pub fn rule_out_mistakes(&mut self) {
+        self.is_beyond_mistakes = true;
     }
 
     /// Like [`Self::leaves_doubt`], while so many `gateways` see such failures. A page keeps to its gateway after an error, so each has

@@ -43,44 +43,6 @@ pub fn blamed_after(
     ledger.review(second(ended)).failing_nodes.into_keys().collect()
 }
 
-/// Regression test: one traveller's locked seats were a new outage after each booking of somebody else. And with that mended, an
-/// outage that only she met with was an all-clear.
-#[test]
-fn bookings_that_hang_for_one_traveller_leave_it_open_whether_others_can_book_until_one_tries() {
-    let page = after(0, &[]);
-    for (of_other, are_failing) in [(Outcome::Succeeded, false), (Outcome::Unanswered, true)] {
-        let mut ledger = Ledger::default();
-        for at in [1, 6, 11] {
-            let of_seat =
-                |seat| (0, Attempt { booking: Some(seat), caller: Some(0), ..keyed(at, Outcome::Unanswered) });
-            ledger.count(&[1, 2].map(of_seat), page.status(), second(at + 5));
-        }
-        let alone = ledger.review(second(16));
-        assert_eq!((alone.failures, alone.has_unserved), (None, true));
-
-        ledger.count(&[(0, keyed(17, of_other))], page.status(), second(22));
-        let afterwards = ledger.review(second(22));
-        assert_eq!((afterwards.failures.is_some(), afterwards.has_unserved), (are_failing, false));
-    }
-}
-
-/// Regression test: on a quiet site, bookings "were working" until the fourth traveller had failed.
-#[test]
-fn bookings_are_in_doubt_from_the_second_traveller_who_gets_errors() {
-    let page = after(0, &[]);
-    for (second_caller, is_in_doubt) in [(1, false), (2, true)] {
-        let mut ledger = Ledger::default();
-        for (at, caller) in [(1, 1), (19, second_caller)] {
-            ledger.count(
-                &[(0, Attempt { caller: Some(caller), ..keyed(at, Outcome::Failed) })],
-                page.status(),
-                second(at),
-            );
-        }
-        assert_eq!(ledger.review(second(19)).has_unserved, is_in_doubt);
-    }
-}
-
 #[test]
 fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
     let page = after(30, &[(2, Killed)]);

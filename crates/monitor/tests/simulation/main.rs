@@ -12,6 +12,7 @@ mod cluster;
 mod connection;
 mod courses;
 mod dice;
+mod doubts;
 mod gateway;
 mod gateways;
 mod ledger;
