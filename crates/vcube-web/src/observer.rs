@@ -38,7 +38,7 @@ pub struct Observer {
 
 /// Whom the gateway has turned away itself, so that no node's tally has them.
 #[derive(Default)]
-pub struct TurnedAway {
+pub struct OwnRefusals {
     /// It has no room for some visitors, and does not know what they wanted.
     pub is_full: bool,
     /// The reads for a node that is not in the list, since the last review.
@@ -175,13 +175,13 @@ impl Observer {
     }
 
     /// Makes a review unless the last one still holds, so that a flood of probes costs little.
-    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling], turned_away: impl FnOnce() -> TurnedAway) {
+    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling], refusals: impl FnOnce() -> OwnRefusals) {
         if self.holds_for().is_zero() || !self.status().is_checked() || !self.run.goes_on(nodes, clock::now()) {
-            self.review(nodes, siblings, turned_away());
+            self.review(nodes, siblings, refusals());
         }
     }
 
-    fn review(&mut self, nodes: &[Node], siblings: &[Sibling], turned_away: TurnedAway) {
+    fn review(&mut self, nodes: &[Node], siblings: &[Sibling], refusals: OwnRefusals) {
         let (reviewed, now) = (self.run.reviewed, clock::now());
         let others = Clocks::of_others(siblings, now);
         let has_jumped =
@@ -203,7 +203,7 @@ impl Observer {
         self.run.reviewed = now;
         self.run.pauses.note(reviewed..now);
 
-        turned_away.strays.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
+        refusals.strays.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();
         let booked_here_at = self.run.ledger.succeeded_here_at();
@@ -213,7 +213,7 @@ impl Observer {
         let healths = self.identify(nodes);
         let mut observations = self.run.observe(nodes, &healths, siblings, self.record.as_ref());
         let mut experience = self.run.ledger.review(now);
-        experience.has_unserved |= turned_away.is_full;
+        experience.has_unserved |= refusals.is_full;
         observations.push(Observation::Bookings(experience));
         self.run.monitor.handle(observations, now);
 

@@ -17,7 +17,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-use crate::observer::{Observer, TurnedAway};
+use crate::observer::{Observer, OwnRefusals};
 use crate::proxies::TrustedProxies;
 use crate::record::Record;
 use crate::responder::Responder;
@@ -162,8 +162,8 @@ impl Shared {
         let mut observer = locked(&self.observer);
         let responder = self.responder();
         let gateway = &responder.gateway;
-        let turned_away = || TurnedAway { is_full: self.places.is_full(), strays: gateway.strays.take() };
-        observer.review_if_due(&gateway.nodes, &gateway.siblings, turned_away);
+        let refusals = || OwnRefusals { is_full: self.places.is_full(), strays: gateway.strays.take() };
+        observer.review_if_due(&gateway.nodes, &gateway.siblings, refusals);
         (observer, responder)
     }
 

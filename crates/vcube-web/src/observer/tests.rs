@@ -41,7 +41,7 @@ fn each_attempt_at_any_node_is_counted_once_and_the_other_gateways_hear_of_the_l
     assert_eq!(latest(&observer), Some((false, 2)));
 
     locked(&nodes[1].attempts).counts.succeeded = 1;
-    observer.review(&nodes, &[], TurnedAway::default());
+    observer.review(&nodes, &[], OwnRefusals::default());
     assert_eq!(latest(&observer), Some((true, 0)));
     assert_eq!(observer.attempts(), Attempts { succeeded: 1, refused: 4, failed: 2 });
 
@@ -59,7 +59,7 @@ fn a_success_at_another_gateway_counts_until_twenty_attempts_have_failed_at_all_
         }
 
         let mut observer = Observer::new(None);
-        observer.review(&healthy("http://a"), &siblings, TurnedAway::default());
+        observer.review(&healthy("http://a"), &siblings, OwnRefusals::default());
         assert_eq!(observer.status().rules_out(Key::FailingBookings), counts, "{failed:?}");
     }
 }
@@ -69,10 +69,10 @@ fn a_new_process_tells_the_other_gateways_of_the_last_booking_in_its_record() {
     let nodes = healthy("http://a");
     let mut before = Observer::new(Some(Record::open(None)));
     locked(&nodes[0].attempts).counts.succeeded = 1;
-    before.review(&nodes, &[], TurnedAway::default());
+    before.review(&nodes, &[], OwnRefusals::default());
 
     let mut after = Observer::new(before.record.take());
-    after.review(&nodes, &[], TurnedAway::default());
+    after.review(&nodes, &[], OwnRefusals::default());
     assert!(after.run.ledger.account().succeeded_at.is_some());
 }
 
@@ -96,14 +96,14 @@ fn a_run_ends_with_a_pause_and_with_any_change_of_the_list() {
 #[test]
 fn a_review_is_due_at_once_while_a_node_is_unchecked_and_after_a_change_of_the_list() {
     let (mut observer, one) = (Observer::new(None), nodes("http://a"));
-    observer.review_if_due(&one, &[], TurnedAway::default);
+    observer.review_if_due(&one, &[], OwnRefusals::default);
     assert!(!observer.status().is_checked());
 
     one[0].hear(&[Some(json!({}))]);
-    observer.review_if_due(&one, &[], TurnedAway::default);
+    observer.review_if_due(&one, &[], OwnRefusals::default);
     assert!(observer.status().is_checked());
 
-    observer.review_if_due(&healthy("http://a http://b"), &[], TurnedAway::default);
+    observer.review_if_due(&healthy("http://a http://b"), &[], OwnRefusals::default);
     assert_eq!(observer.status().nodes.len(), 2);
 }
 
@@ -115,7 +115,7 @@ fn the_monitor_hears_which_node_is_of_another_cluster_and_which_is_in_maintenanc
     }
 
     let mut observer = Observer::new(None);
-    observer.review(&nodes, &[], TurnedAway::default());
+    observer.review(&nodes, &[], OwnRefusals::default());
     let status = observer.status();
     let problems: Vec<_> = status.problems.iter().map(|problem| (problem.key, problem.fault)).collect();
     assert_eq!(problems, [(Key::Misconfigured(2), Fault::OtherCluster)]);
@@ -135,7 +135,7 @@ fn a_dead_member_is_missed_although_another_cluster_answers_at_its_address() {
     *locked(&nodes[0].view) = Some(View::new(Some(view), clock::now()));
 
     let mut observer = Observer::new(None);
-    observer.review(&nodes, &[], TurnedAway::default());
+    observer.review(&nodes, &[], OwnRefusals::default());
     let faults: Vec<Fault> = observer.status().problems.iter().map(|problem| problem.fault).collect();
     assert_eq!(faults, [Fault::UnlistedDown { count: 1 }, Fault::OtherCluster]);
 }
@@ -149,12 +149,12 @@ fn a_new_run_knows_from_the_record_which_of_two_silent_nodes_is_in_maintenance()
         let mut observer = Observer::new(Some(Record::open(None)));
         let before = nodes(LIST);
         before.iter().enumerate().for_each(|(id, node)| node.hear(&[report(id, 2)]));
-        observer.review(&before, &[], TurnedAway::default());
+        observer.review(&before, &[], OwnRefusals::default());
 
         let after = nodes(LIST);
         after.iter().zip([report(0, absent), None, None]).for_each(|(node, report)| node.hear(&[report]));
         observer.run = Run::new(&[]);
-        observer.review(&after, &[], TurnedAway::default());
+        observer.review(&after, &[], OwnRefusals::default());
         assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [absent]);
     }
 }
@@ -173,7 +173,7 @@ fn a_gateway_that_hears_only_a_limiter_vouches_for_no_node_and_goes_by_the_other
     }
 
     let mut observer = Observer::new(None);
-    observer.review(&limited, &siblings, TurnedAway::default());
+    observer.review(&limited, &siblings, OwnRefusals::default());
     assert_eq!(observer.status().nodes_where(|node| node.is_gone()), [1]);
     assert!(!siblings::reach(&siblings, &other[1]));
 }
@@ -187,7 +187,7 @@ fn a_gateway_reaches_a_node_that_fails_its_checks_for_as_long_as_that_gives_its_
         for _ in 0..4 {
             nodes[0].hear(&[None]);
             *locked(&nodes[0].view) = Some(View::new(view.clone().map(Response::new), clock::now()));
-            observer.review(&nodes, &[], TurnedAway::default());
+            observer.review(&nodes, &[], OwnRefusals::default());
         }
         Lineup::of(&nodes, &[]).reaches_node
     };
@@ -211,9 +211,9 @@ fn a_node_that_another_gateway_blames_is_blamed_here_too_also_after_the_loss_of_
     let nodes = healthy("Paris=http://a Lyon=http://b");
     let siblings = [blaming("Lyon")];
     let mut observer = Observer::new(None);
-    observer.review(&nodes, &siblings, TurnedAway::default());
+    observer.review(&nodes, &siblings, OwnRefusals::default());
     siblings[0].hear(None, Latest::default(), clock::now());
-    observer.review(&nodes, &siblings, TurnedAway::default());
+    observer.review(&nodes, &siblings, OwnRefusals::default());
     assert!(observer.status().problem(Key::FailingCalls(1)).is_some());
 }
 
@@ -221,7 +221,7 @@ fn a_node_that_another_gateway_blames_is_blamed_here_too_also_after_the_loss_of_
 fn a_machine_that_takes_the_name_of_a_blamed_one_is_not_blamed() {
     let (siblings, mut observer) = ([blaming("Lyon")], Observer::new(None));
     for list in ["Paris=http://a Lyon=http://b", "Paris=http://a Lyon=http://new"] {
-        observer.review(&healthy(list), &siblings, TurnedAway::default());
+        observer.review(&healthy(list), &siblings, OwnRefusals::default());
     }
     assert_eq!(observer.status().problems, []);
 }
@@ -253,7 +253,7 @@ fn a_dead_member_is_only_down_once_no_other_node_answers_at_its_address() {
                 let view = Response::new(json!({ "nodeId": id, "peers": peers }));
                 *locked(&nodes[node].view) = Some(View::new(Some(view), clock::now()));
             }
-            observer.review(&nodes, &[], TurnedAway::default());
+            observer.review(&nodes, &[], OwnRefusals::default());
         }
         assert_eq!(Vec::from_iter(observer.status().problems.iter().map(|problem| problem.key)), [Key::Absent(1)]);
         assert_eq!(observer.ids()[1], None);
