@@ -22,6 +22,12 @@ pub enum Severity {
 impl Severity {
     /// Returns the worst that can be said of a status.
     pub(crate) fn of(status: &Status) -> Self {
+        let otherwise = Self::apart_from_unserved(status);
+        if status.has_unserved { otherwise.min(Self::Degraded) } else { otherwise }
+    }
+
+    /// Like [`Self::of`], but without the travellers whom no node has served. A gateway may have turned those away itself.
+    pub(crate) fn apart_from_unserved(status: &Status) -> Self {
         if matches!(status.sight, Sight::Offline { .. }) {
             return Self::Offline;
         }
@@ -42,13 +48,12 @@ impl Severity {
             Contact::Returning => Self::Recovering,
             Contact::Unchecked => Self::Checking,
             Contact::Steady if node.is_learner => Self::Recovering,
-            Contact::Steady if status.are_bookings_in_doubt() => Self::Checking,
+            Contact::Steady if status.are_bookings_in_doubt() && !status.has_unserved => Self::Checking,
             Contact::Steady => Self::Ok,
         });
         let is_in_doubt =
             status.may_have_cut() || status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
-        let fragile =
-            (status.stops_recur || status.has_unserved || !status.bottleneck().is_empty()).then_some(Self::Degraded);
+        let fragile = (status.stops_recur || !status.bottleneck().is_empty()).then_some(Self::Degraded);
         problems
             .chain(nodes)
             .chain(fragile)

@@ -44,13 +44,14 @@ impl GatewayTrouble {
         Some(maintenance().troubled_elsewhere.of(self.troubled_elsewhere.len()).fill([&names]))
     }
 
-    /// Returns what casts doubt on all that is said about the nodes. Lists that differ may be the cause of any other trouble, so
-    /// their remedy is given beside that.
+    /// Returns what casts doubt on all that is said about the nodes. Lists that differ may be the cause of any other trouble, and
+    /// refused pages outlast it, so their remedies are given beside that.
     pub fn caveats(&self, status: &Status) -> Vec<&'static str> {
-        let needs_remedy = !self.with_other_nodes.is_empty() && !self.is_the_only_trouble(status);
+        let needs_remedy = !self.is_the_only_trouble(status) && Severity::of(status) != Severity::Offline;
         let caveats = [
             (!self.dissenting.is_empty()).then(|| maintenance().may_confuse_nodes),
-            (needs_remedy && Severity::of(status) != Severity::Offline).then(|| maintenance().same_nodes_advice),
+            (needs_remedy && !self.with_other_nodes.is_empty()).then(|| maintenance().same_nodes_advice),
+            (needs_remedy && !self.refusing.is_empty()).then(|| maintenance().refusing_advice),
         ];
         caveats.into_iter().flatten().collect()
     }
@@ -96,7 +97,9 @@ impl GatewayTrouble {
         let refuses_pages = !self.refusing.is_empty() && status.nodes.iter().all(|node| node.maintenance.is_none());
         let hides_nodes =
             !self.full.is_empty() && status.is_intercepted && status.problems.is_empty() && !status.stops_recur;
-        (self.is_certain() || refuses_pages) && (Severity::of(status) == Severity::Ok || hides_nodes)
+        let turns_away = refuses_pages || !self.full.is_empty();
+        let of_nodes = if turns_away { Severity::apart_from_unserved(status) } else { Severity::of(status) };
+        (self.is_certain() || refuses_pages) && (of_nodes == Severity::Ok || hides_nodes)
     }
 
     /// Returns how grave the situation of nodes and gateways together is.
@@ -110,8 +113,10 @@ impl GatewayTrouble {
 
 #[cfg(test)]
 mod tests {
+    use monitor::Bookings;
+
     use super::*;
-    use crate::operator::examples::{english, failing_bookings, intercepted, offline, well, with_dead};
+    use crate::operator::examples::{changed, english, failing_bookings, intercepted, offline, well, with_dead};
 
     fn every_trouble() -> GatewayTrouble {
         GatewayTrouble {
@@ -202,6 +207,25 @@ mod tests {
             "Gateway b refuses pages from an unlisted address, and nobody books there. \
              Find “Refused a page” in the gateway’s log. If that address is yours, add it to --origin."
         );
+    }
+
+    #[test]
+    fn a_gateway_that_turns_travellers_away_explains_that_no_node_has_served_them_but_a_lost_one_does_not() {
+        let unserved = changed(well(3), |status| (status.bookings, status.has_unserved) = (Bookings::Unknown, true));
+        let b = || vec!["https://b".to_owned()];
+        let troubles = [
+            GatewayTrouble { refusing: b(), ..GatewayTrouble::default() },
+            GatewayTrouble { full: b(), ..GatewayTrouble::default() },
+            GatewayTrouble { lost: b(), ..GatewayTrouble::default() },
+        ];
+        assert_eq!(troubles.map(|trouble| trouble.is_the_only_trouble(&unserved)), [true, true, false]);
+    }
+
+    #[test]
+    fn the_remedy_for_refused_pages_stays_beside_a_dead_node() {
+        let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
+        assert_eq!(trouble.caveats(&with_dead(3, &[2])), [maintenance().refusing_advice]);
+        assert_eq!(trouble.caveats(&well(3)), [""; 0]);
     }
 
     #[test]
