@@ -1,5 +1,6 @@
 //! The state machine: it collects the evidence, follows every possible problem, and writes the status.
 
+mod maintenances;
 mod node;
 
 use failover::{Timestamp, sort};
@@ -25,11 +26,13 @@ use crate::{
     Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Recorded, ReliedOn,
     Sight, Status,
 };
+use maintenances::Maintenances;
 
 #[derive(Debug)]
 pub struct Monitor {
     evidence: Vec<Evidence>,
     logs: Logs,
+    maintenances: Maintenances,
     tracks: Tracks,
     lookout: Lookout,
     confirmation: Confirmation,
@@ -52,6 +55,7 @@ impl Monitor {
         Self {
             evidence: vec![Evidence::default(); nodes],
             logs: Logs::new(nodes),
+            maintenances: Maintenances::default(),
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             lookout: Lookout::new(now),
             confirmation: Confirmation::default(),
@@ -194,6 +198,7 @@ impl Monitor {
             self.tracks.update_absence(node, &diagnosis, is_way_at_fault, now);
             self.tracks.update_node(node, &diagnosis, log, is_opening, now);
         }
+        self.maintenances.review(&self.evidence, now);
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);

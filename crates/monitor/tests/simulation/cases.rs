@@ -174,6 +174,25 @@ fn a_calm_minute_costs_a_check_and_a_report_for_each_node_every_ten_seconds() {
     assert_eq!(page.requests, 36);
 }
 
+/// Regression test: with the cluster's clock five minutes behind, a node was "safe to stop" before the others had taken over.
+#[test]
+fn a_page_knows_by_its_own_clock_when_a_maintenance_began_unless_that_was_before_it_opened() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.set_maintenance(1, true);
+    page.pass(20);
+
+    let before = page.now;
+    page.set_maintenance(2, true);
+    page.pass(20);
+    let left_at = |page: &Page, node: usize| page.status().nodes[node].left_service_at;
+    assert_eq!([left_at(&page, 0), left_at(&page, 1)], [None, None]);
+    assert!(left_at(&page, 2).is_some_and(|at| at >= before && at.since(before).as_secs() <= 1));
+
+    page.set_maintenance(2, false);
+    page.pass(20);
+    assert_eq!(left_at(&page, 2), None);
+}
+
 #[test]
 fn a_node_in_maintenance_that_is_started_where_only_its_peers_reach_it_is_not_gone() {
     let mut page = watching(Cluster::new(3));
