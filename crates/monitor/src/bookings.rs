@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_WITHIN};
+use crate::policy::{ANSWERS_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, LOSS_SHOWS_WITHIN, SERVED_AGAIN_WITHIN};
 use crate::reads::{ByRead, FailedReads, Read, ReadAttempt, ReadOutcome, Step};
 use crate::streak::Streak;
 use crate::suspect::Suspect;
@@ -78,6 +78,7 @@ pub struct Ledger {
     misses_gateway: bool,
     /// Some gateway does not hear another, so not every failed booking is compared with those that were served.
     are_gateways_parted: bool,
+    is_turning_away: bool,
     doubt: Doubt,
     /// The reads and sign-ins that have failed during the present stop, which may be this gateway's alone; `None` without a stop.
     doubt_in_stop: Option<Doubt>,
@@ -191,6 +192,11 @@ impl Ledger {
     /// Takes a read that the gateway has refused itself, because it does not list the node. Anybody can bring that about.
     pub fn count_stray_read(&mut self, read: ReadAttempt) {
         self.doubt.fail(read);
+    }
+
+    /// Records whether the gateway turns visitors away unheard, because it is full or refuses their pages.
+    pub fn note_turning_away(&mut self, is_turning_away: bool) {
+        self.is_turning_away = is_turning_away;
     }
 
     fn note_served(&mut self, errand: Errand, node: usize, began: Timestamp, now: Timestamp) {
@@ -347,13 +353,16 @@ impl Ledger {
         }
     }
 
-    /// Those whom a stop turns away may be served at another gateway, so they count only while all are heard.
+    /// Those whom a stop turns away may be served at another gateway, so they count only while all are heard. Of those whom the gateway
+    /// turns away itself, it does not even know whether they are travellers, so they count only while nobody is served anything.
     fn review_doubts(&mut self, now: Timestamp) -> bool {
         let has_doubt = |doubt: &mut Doubt| doubt.review(&self.outcomes, self.succeeded_at, now);
         let in_stop =
             self.doubt_in_stop.as_mut().is_some_and(|doubt| has_doubt(doubt) || self.explained.leaves_doubt());
         let otherwise = has_doubt(&mut self.doubt) || self.streak.leaves_doubt_with(self.failing_gateways);
-        otherwise || (in_stop && !self.misses_gateway)
+        let served_at = Errand::ALL.into_iter().filter_map(|errand| self.outcomes.served_at(errand)).max();
+        let serves_nobody = served_at.max(self.succeeded_at).is_none_or(|at| now.since(at) >= SERVED_AGAIN_WITHIN);
+        otherwise || (in_stop && !self.misses_gateway) || (self.is_turning_away && serves_nobody)
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {

@@ -112,6 +112,8 @@ pub const STABLE_AFTER: Duration = secs(60);
 
 /// A booking that ends this soon after a failure may have been made before it.
 pub const BOOKING_TAKES: Duration = Duration::from_millis(500);
+/// A traveller whose page is open is served something within this time.
+pub const SERVED_AGAIN_WITHIN: Duration = secs(15);
 /// For this time, a booking shows that a backend works which reports nothing.
 pub const BOOKING_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes

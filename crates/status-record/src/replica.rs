@@ -175,9 +175,9 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
-    /// Returns whether it answers, and says that no node has served the last travellers, or that it keeps refusing their pages.
+    /// Returns whether it answers, and says that no node has served the last travellers.
     pub(crate) fn has_unserved(&self) -> bool {
-        (self.page.has_unserved || self.page.refuses_pages) && !self.is_lost()
+        self.page.has_unserved && !self.is_lost()
     }
 
     /// Returns the groups of machines that its travellers rely on.

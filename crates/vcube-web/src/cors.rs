@@ -3,6 +3,8 @@
 mod refusals;
 mod strangers;
 
+use std::sync::Arc;
+
 use axum::http::header::{
     ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
     ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ACCESS_CONTROL_REQUEST_HEADERS,
@@ -31,7 +33,7 @@ pub struct Cors {
     origins: Vec<HeaderValue>,
     has_gateways: bool,
     strangers: Strangers,
-    refusals: Refusals,
+    refusals: Arc<Refusals>,
 }
 
 impl Cors {
@@ -44,8 +46,15 @@ impl Cors {
             origins,
             has_gateways,
             strangers: Strangers::default(),
-            refusals: Refusals::default(),
+            refusals: Arc::default(),
         })
+    }
+
+    /// Goes on counting the refusals after a reload that has changed no origin, and so has repaired nothing.
+    pub fn take_over(&mut self, previous: &Self) {
+        if self.origins == previous.origins {
+            self.refusals = Arc::clone(&previous.refusals);
+        }
     }
 
     /// Returns the origin of a request if it is one of the site.
@@ -121,4 +130,29 @@ fn preflight(request: &HeaderMap) -> Response {
         response.headers_mut().append(ACCESS_CONTROL_ALLOW_HEADERS, names.clone());
     }
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{VISITOR, configuration, get};
+
+    #[test]
+    fn refusals_are_forgotten_only_by_a_reload_that_changes_the_origins() {
+        let allowing = |origin: &str| {
+            let mut settings = configuration("http://a", "");
+            settings.origins.push(origin.into());
+            Cors::of(&settings).unwrap()
+        };
+        let before = allowing("https://one");
+        for _ in 0..5 {
+            before.note_stranger(&get("/healthz", &[("origin", "https://other")]), VISITOR);
+        }
+
+        for (origin, keeps_refusing) in [("https://one", true), ("https://other", false)] {
+            let mut after = allowing(origin);
+            after.take_over(&before);
+            assert_eq!(after.keeps_refusing(None), keeps_refusing);
+        }
+    }
 }

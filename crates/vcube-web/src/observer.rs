@@ -39,8 +39,8 @@ pub struct Observer {
 /// Whom the gateway has turned away itself, so that no node's tally has them.
 #[derive(Default)]
 pub struct OwnRefusals {
-    /// It has no room for some visitors, and does not know what they wanted.
-    pub is_full: bool,
+    /// It has no room for some visitors or keeps refusing their pages, and does not know what they wanted.
+    pub is_turning_away: bool,
     /// The reads for a node that is not in the list, since the last review.
     pub strays: Vec<ReadAttempt>,
 }
@@ -203,6 +203,7 @@ impl Observer {
         self.run.reviewed = now;
         self.run.pauses.note(reviewed..now);
 
+        self.run.ledger.note_turning_away(refusals.is_turning_away);
         refusals.strays.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();
@@ -212,9 +213,7 @@ impl Observer {
 
         let healths = self.identify(nodes);
         let mut observations = self.run.observe(nodes, &healths, siblings, self.record.as_ref());
-        let mut experience = self.run.ledger.review(now);
-        experience.has_unserved |= refusals.is_full;
-        observations.push(Observation::Bookings(experience));
+        observations.push(Observation::Bookings(self.run.ledger.review(now)));
         self.run.monitor.handle(observations, now);
 
         let status = self.run.monitor.status();

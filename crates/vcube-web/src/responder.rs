@@ -10,6 +10,7 @@ use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, STRICT_TRANSPOR
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use failover::Timestamp;
 use site_build::service_worker::is_named_by_content;
 use tokio::sync::watch;
 use tokio::time::timeout;
@@ -58,7 +59,12 @@ impl Responder {
     }
 
     pub fn reconfigured(&self, configuration: &Configuration) -> io::Result<Self> {
-        Self::with(self.gateway.reconfigured(configuration)?, self.files.clone(), configuration, self.is_secure)
+        let gateway = self.gateway.reconfigured(configuration)?;
+        let mut next = Self::with(gateway, self.files.clone(), configuration, self.is_secure)?;
+        if let (Some(cors), Some(previous)) = (&mut next.cors, &self.cors) {
+            cors.take_over(previous);
+        }
+        Ok(next)
     }
 
     fn with(gateway: Gateway, mut files: Files, configuration: &Configuration, is_secure: bool) -> io::Result<Self> {
@@ -140,10 +146,14 @@ impl Responder {
         !shared.is_ending() && self.gateway.nodes.iter().any(|node| node.health().answers())
     }
 
+    /// See [`Cors::keeps_refusing`].
+    pub fn keeps_refusing(&self, booked_at: Option<Timestamp>) -> bool {
+        self.cors.as_ref().is_some_and(|cors| cors.keeps_refusing(booked_at))
+    }
+
     fn turned_away(&self, shared: &Shared) -> TurnedAway {
         let booked_at = locked(&shared.observer).booked_at();
-        let refuses_pages = self.cors.as_ref().is_some_and(|cors| cors.keeps_refusing(booked_at));
-        TurnedAway { is_full: shared.places.is_full(), refuses_pages }
+        TurnedAway { is_full: shared.places.is_full(), refuses_pages: self.keeps_refusing(booked_at) }
     }
 
     async fn probe(&self, shared: &Shared, probe: Probe, success: &str) -> Response {

@@ -161,8 +161,11 @@ impl Shared {
     pub fn observed(&self) -> (MutexGuard<'_, Observer>, Arc<Responder>) {
         let mut observer = locked(&self.observer);
         let responder = self.responder();
-        let gateway = &responder.gateway;
-        let refusals = || OwnRefusals { is_full: self.places.is_full(), strays: gateway.strays.take() };
+        let (gateway, booked_at) = (&responder.gateway, observer.booked_at());
+        let refusals = || OwnRefusals {
+            is_turning_away: self.places.is_full() || responder.keeps_refusing(booked_at),
+            strays: gateway.strays.take(),
+        };
         observer.review_if_due(&gateway.nodes, &gateway.siblings, refusals);
         (observer, responder)
     }

@@ -1,6 +1,6 @@
 //! Bookings that have failed too seldom for an alarm, and too often for an all-clear.
 
-use monitor::{Attempt, Ledger, Outcome};
+use monitor::{Attempt, Ledger, Outcome, Read, ReadAttempt, ReadOutcome, Step};
 
 use crate::ledger::{keyed, second};
 use crate::rules::after;
@@ -56,5 +56,19 @@ fn bookings_are_in_doubt_if_the_leader_stays_unavailable_for_one_traveller_but_n
         }
         let experience = ledger.review(second(until));
         assert_eq!((experience.failures, experience.has_unserved), (None, is_in_doubt));
+    }
+}
+
+/// Regression test: "No node has served the last travellers", while one gateway was full and the other served them all.
+#[test]
+fn those_whom_the_gateway_turns_away_itself_leave_a_doubt_only_while_nobody_is_served_anything() {
+    let (page, mut ledger) = (after(0, &[]), Ledger::default());
+    let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Served);
+    let read = ReadAttempt { kind, order: 1, began: second(1), outcome, is_refresh: false };
+    ledger.count_read(0, read, page.status(), second(1));
+
+    for (at, is_turning_away, is_in_doubt) in [(15, true, false), (16, true, true), (17, false, false)] {
+        ledger.note_turning_away(is_turning_away);
+        assert_eq!(ledger.review(second(at)).has_unserved, is_in_doubt, "second {at}");
     }
 }

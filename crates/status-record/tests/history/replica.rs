@@ -137,12 +137,3 @@ fn an_old_stop_is_not_listed_if_the_run_of_another_gateway_in_its_time_may_not_h
         assert_eq!(facts(&[&spare, &other]), listed);
     }
 }
-
-/// Regression test: "Bookings continue. Node 2 is down.", while the gateways refused every traveller's page.
-#[test]
-fn pages_that_a_gateway_keeps_refusing_are_travellers_whom_no_node_has_served() {
-    for refuses_pages in [false, true] {
-        let replica = of_page(Page { refuses_pages, ..page(&[(Watched, 1, NOW)], 0) });
-        assert_eq!(history(&[&replica]).has_unserved, refuses_pages);
-    }
-}

@@ -130,7 +130,7 @@ async fn an_address_that_is_not_listed_is_logged_once_and_strangers_cannot_fill_
 
 /// Regression test: "Bookings are working", because the refused pages took the gateways for down, and only probed them.
 #[tokio::test]
-async fn the_record_says_that_pages_are_refused_without_their_address_until_the_options_are_read_again() {
+async fn the_record_says_that_pages_are_refused_without_their_address_even_after_a_reload() {
     let (gateway, ..) = of_site(&format!("--node http://{}", dead().await)).await;
     let record = async || gateway.ask("GET /status.json", &[]).await.text;
     for request in ["GET /node/0/api/health", "GET /healthz", "GET /healthz", "GET /healthz", "GET /healthz"] {
@@ -143,5 +143,5 @@ async fn the_record_says_that_pages_are_refused_without_their_address_until_the_
 
     gateway.process.signal(Signal::HUP);
     gateway.wait_for_log("The configuration was reloaded").await;
-    assert!(record().await.contains(r#""refusesPages":false"#));
+    assert!(record().await.contains(r#""refusesPages":true"#));
 }
