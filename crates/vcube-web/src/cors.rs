@@ -37,24 +37,15 @@ pub struct Cors {
 }
 
 impl Cors {
-    /// Returns `None` for a site with a single origin.
-    pub fn of(configuration: &Configuration) -> Option<Self> {
+    /// Returns `None` for a site with a single origin. A reload that has changed no origin has repaired nothing, so the refusals
+    /// of the `previous` ones go on counting.
+    pub fn of(configuration: &Configuration, previous: Option<&Self>) -> Option<Self> {
         let origins = configuration.gateways.iter().chain(&configuration.origins);
         let origins: Vec<HeaderValue> = origins.filter_map(|origin| origin.parse().ok()).collect();
         let has_gateways = !configuration.gateways.is_empty();
-        (!origins.is_empty()).then(|| Self {
-            origins,
-            has_gateways,
-            strangers: Strangers::default(),
-            refusals: Arc::default(),
-        })
-    }
-
-    /// Goes on counting the refusals after a reload that has changed no origin, and so has repaired nothing.
-    pub fn take_over(&mut self, previous: &Self) {
-        if self.origins == previous.origins {
-            self.refusals = Arc::clone(&previous.refusals);
-        }
+        let unchanged = previous.filter(|previous| previous.origins == origins);
+        let refusals = unchanged.map(|previous| Arc::clone(&previous.refusals)).unwrap_or_default();
+        (!origins.is_empty()).then(|| Self { origins, has_gateways, strangers: Strangers::default(), refusals })
     }
 
     /// Returns the origin of a request if it is one of the site.
@@ -139,20 +130,18 @@ mod tests {
 
     #[test]
     fn refusals_are_forgotten_only_by_a_reload_that_changes_the_origins() {
-        let allowing = |origin: &str| {
+        let allowing = |origin: &str, previous: Option<&Cors>| {
             let mut settings = configuration("http://a", "");
             settings.origins.push(origin.into());
-            Cors::of(&settings).unwrap()
+            Cors::of(&settings, previous).unwrap()
         };
-        let before = allowing("https://one");
+        let before = allowing("https://one", None);
         for _ in 0..5 {
             before.note_stranger(&get("/healthz", &[("origin", "https://other")]), VISITOR);
         }
 
         for (origin, keeps_refusing) in [("https://one", true), ("https://other", false)] {
-            let mut after = allowing(origin);
-            after.take_over(&before);
-            assert_eq!(after.keeps_refusing(None), keeps_refusing);
+            assert_eq!(allowing(origin, Some(&before)).keeps_refusing(None), keeps_refusing);
         }
     }
 }

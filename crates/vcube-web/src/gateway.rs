@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::{Body, Bytes};
+use axum::body::Bytes;
 use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
@@ -174,16 +174,14 @@ impl Gateway {
         let reading = Reading::begin(&head, call, &body, caller.address, &node.attempts, self.page_timeout);
         let mut watch = Watch::new(attempt, reading, node, self.page_timeout);
         let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
-        let (response, whole) = match response {
+        let mut response = match response {
             Ok(begun) if watch.attempt.is_some() => {
-                let response = watch.await_confirmation(begun).await;
-                let whole = response.as_ref().map(|response| response.body().clone()).unwrap_or_default();
-                (response.map(|response| response.map(Body::from)), whole)
+                let confirmation = watch.await_confirmation(begun).await;
+                watch.end_with_whole(confirmation)
             }
-            response => (response, Bytes::new()),
+            response => watch.end(response, &[]),
         };
 
-        let mut response = watch.end(response, &whole);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());

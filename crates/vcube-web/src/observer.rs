@@ -39,10 +39,16 @@ pub struct Observer {
 /// Whom the gateway has turned away itself, so that no node's tally has them.
 #[derive(Default)]
 pub struct OwnRefusals {
-    /// It has no room for some visitors or keeps refusing their pages, and does not know what they wanted.
-    pub is_turning_away: bool,
+    pub turned_away: TurnedAway,
     /// The reads for a node that is not in the list, since the last review.
     pub strays: Vec<ReadAttempt>,
+}
+
+/// Why visitors get no further than the gateway, which therefore does not know what they wanted.
+#[derive(Clone, Copy, Default)]
+pub struct TurnedAway {
+    pub is_full: bool,
+    pub refuses_pages: bool,
 }
 
 /// A time in which the same nodes are watched without a break.
@@ -203,7 +209,7 @@ impl Observer {
         self.run.reviewed = now;
         self.run.pauses.note(reviewed..now);
 
-        self.run.ledger.note_turning_away(refusals.is_turning_away);
+        self.run.ledger.note_turning_away(refusals.turned_away.is_full || refusals.turned_away.refuses_pages);
         refusals.strays.into_iter().for_each(|read| self.run.ledger.count_stray_read(read));
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();

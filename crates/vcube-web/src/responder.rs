@@ -19,9 +19,9 @@ use crate::check::CHECK_TIMEOUT;
 use crate::cors::Cors;
 use crate::failure::Failure;
 use crate::gateway::{Gateway, Target};
-use crate::observer::REVIEW_EVERY;
+use crate::observer::{REVIEW_EVERY, TurnedAway};
 use crate::proxies::Caller;
-use crate::record::publish::{self, TurnedAway};
+use crate::record::publish;
 use crate::server::Shared;
 use crate::siblings::{self, builds};
 use crate::{Configuration, Files, locked};
@@ -55,24 +55,27 @@ impl Responder {
         is_secure: bool,
         closing: watch::Receiver<bool>,
     ) -> io::Result<Self> {
-        Self::with(Gateway::new(configuration, None, closing)?, files, configuration, is_secure)
+        let gateway = Gateway::new(configuration, None, closing)?;
+        Self::with(gateway, Cors::of(configuration, None), files, configuration, is_secure)
     }
 
     pub fn reconfigured(&self, configuration: &Configuration) -> io::Result<Self> {
         let gateway = self.gateway.reconfigured(configuration)?;
-        let mut next = Self::with(gateway, self.files.clone(), configuration, self.is_secure)?;
-        if let (Some(cors), Some(previous)) = (&mut next.cors, &self.cors) {
-            cors.take_over(previous);
-        }
-        Ok(next)
+        let cors = Cors::of(configuration, self.cors.as_ref());
+        Self::with(gateway, cors, self.files.clone(), configuration, self.is_secure)
     }
 
-    fn with(gateway: Gateway, mut files: Files, configuration: &Configuration, is_secure: bool) -> io::Result<Self> {
+    fn with(
+        gateway: Gateway,
+        cors: Option<Cors>,
+        mut files: Files,
+        configuration: &Configuration,
+        is_secure: bool,
+    ) -> io::Result<Self> {
         files.insert("config.json", configuration.text.clone());
         let allowed = configuration.gateways.iter().chain(&configuration.future_gateways);
         let policy = allowed.fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
         let page_policy = HeaderValue::try_from(policy).map_err(io::Error::other)?;
-        let cors = Cors::of(configuration);
         Ok(Self { gateway, secure_hosts: configuration.secure_hosts(), files, cors, page_policy, is_secure })
     }
 
@@ -108,7 +111,10 @@ impl Responder {
             "/healthz" => state(StatusCode::OK, "ok".into()),
             "/readyz" => Box::pin(self.probe(shared, Probe::Ready, "ready")).await,
             "/health" => Box::pin(self.probe(shared, Probe::Health, "ok")).await,
-            status_record::PATH => Box::pin(publish::respond(&shared.observer, self.turned_away(shared), &head)).await,
+            status_record::PATH => {
+                let booked_at = locked(&shared.observer).booked_at();
+                Box::pin(publish::respond(&shared.observer, self.turned_away(shared, booked_at), &head)).await
+            }
             siblings::REPORT_PATH => {
                 let latest_bookings = locked(&shared.observer).latest_bookings();
                 let clocks = locked(&shared.observer).clocks();
@@ -146,14 +152,10 @@ impl Responder {
         !shared.is_ending() && self.gateway.nodes.iter().any(|node| node.health().answers())
     }
 
-    /// See [`Cors::keeps_refusing`].
-    pub fn keeps_refusing(&self, booked_at: Option<Timestamp>) -> bool {
-        self.cors.as_ref().is_some_and(|cors| cors.keeps_refusing(booked_at))
-    }
-
-    fn turned_away(&self, shared: &Shared) -> TurnedAway {
-        let booked_at = locked(&shared.observer).booked_at();
-        TurnedAway { is_full: shared.places.is_full(), refuses_pages: self.keeps_refusing(booked_at) }
+    /// Returns why visitors get no further than this gateway, which has last seen a booking succeed at `booked_at`.
+    pub fn turned_away(&self, shared: &Shared, booked_at: Option<Timestamp>) -> TurnedAway {
+        let refuses_pages = self.cors.as_ref().is_some_and(|cors| cors.keeps_refusing(booked_at));
+        TurnedAway { is_full: shared.places.is_full(), refuses_pages }
     }
 
     async fn probe(&self, shared: &Shared, probe: Probe, success: &str) -> Response {
@@ -224,7 +226,7 @@ mod tests {
         for (gateways, lines) in [("", 0), ("http://b", 1)] {
             let mut settings = configuration("http://a", gateways);
             settings.origins.push("http://c".into());
-            let cors = Cors::of(&settings).unwrap();
+            let cors = Cors::of(&settings, None).unwrap();
 
             assert_eq!(logged(|| cors.note_start(&get("/config.json", &[("host", "d")]), VISITOR)).len(), lines);
         }

@@ -162,10 +162,8 @@ impl Shared {
         let mut observer = locked(&self.observer);
         let responder = self.responder();
         let (gateway, booked_at) = (&responder.gateway, observer.booked_at());
-        let refusals = || OwnRefusals {
-            is_turning_away: self.places.is_full() || responder.keeps_refusing(booked_at),
-            strays: gateway.strays.take(),
-        };
+        let refusals =
+            || OwnRefusals { turned_away: responder.turned_away(self, booked_at), strays: gateway.strays.take() };
         observer.review_if_due(&gateway.nodes, &gateway.siblings, refusals);
         (observer, responder)
     }

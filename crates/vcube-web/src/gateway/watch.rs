@@ -64,7 +64,7 @@ impl Watch {
                 let (head, body) = response.into_parts();
                 let body = watch.hand_reading_to(body, &head, None);
                 if watch.attempt.is_some() {
-                    watch.end_with(whole(Response::from_parts(head, Body::new(body))).await);
+                    watch.end_with_whole(whole(Response::from_parts(head, Body::new(body))).await);
                 } else {
                     drain(body).await;
                 }
@@ -87,7 +87,8 @@ impl Watch {
         if let Some(attempt) = self.attempt.take_if(|attempt| !attempt.has_key() && response.status().is_success()) {
             attempt.end(&response, &[]);
         }
-        self.follow(Box::pin(whole(response)), |watch, response| Box::pin(async { watch.end_with(Ok(response)) })).await
+        let rest: Rest<Bytes> = |watch, response| Box::pin(async { drop(watch.end_with_whole(Ok(response))) });
+        self.follow(Box::pin(whole(response)), rest).await
     }
 
     /// Returns the body of any other response, which takes the reading over.
@@ -113,10 +114,10 @@ impl Watch {
         response
     }
 
-    /// Like [`Self::end`], for a call whose client has left.
-    fn end_with(self, answer: Answer<Bytes>) {
+    /// Like [`Self::end`], for an answer whose body has been waited for.
+    pub fn end_with_whole(self, answer: Answer<Bytes>) -> Response<Body> {
         let body = answer.as_ref().map(|response| response.body().clone()).unwrap_or_default();
-        self.end(answer.map(|response| response.map(Body::from)), &body);
+        self.end(answer.map(|response| response.map(Body::from)), &body)
     }
 
     async fn follow<B: Send + 'static>(&mut self, answer: BoxFuture<'static, Answer<B>>, rest: Rest<B>) -> Answer<B> {
@@ -188,7 +189,7 @@ impl<B: Send + 'static> Drop for Waiting<'_, B> {
             async move {
                 match answer.await {
                     Ok(response) => rest(watch, response).await,
-                    Err(failure) => watch.end_with(Err(failure)),
+                    Err(failure) => drop(watch.end(Err(failure), &[])),
                 }
             }
         });
@@ -379,7 +380,7 @@ mod tests {
         let gateway = gateway(&configuration(&serve(node).await, ""));
         for places in [Some(Places::new(0)), None] {
             let target = Target::Node { index: 0, call: "/reservations/" };
-            let head = Request::post("/").body(()).unwrap().into_parts().0;
+            let head = Request::post("/").header("idempotency-key", "k").body(()).unwrap().into_parts().0;
             assert_eq!(gateway.answer(target, head, Bytes::new(), VISITOR, places.as_ref()).await.status(), 503);
         }
 

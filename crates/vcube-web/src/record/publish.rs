@@ -13,20 +13,13 @@ use status_record::{CLOCK_HEADER, Page};
 use super::content::{Content, MINUTE_MS};
 use crate::failure::Failure;
 use crate::gateway::compression;
-use crate::observer::Observer;
+use crate::observer::{Observer, TurnedAway};
 use crate::{clock, headers, locked, siblings};
 
 /// The number of ended entries on the page that `/admin` polls, and on each earlier one.
 const LATEST: usize = 30;
 const EARLIER: usize = 1_000;
 const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
-
-/// Why visitors get no further than the gateway, so that the monitor sees no attempt of theirs.
-#[derive(Clone, Copy, Default)]
-pub struct TurnedAway {
-    pub is_full: bool,
-    pub refuses_pages: bool,
-}
 
 pub async fn respond(observer: &Mutex<Observer>, turned_away: TurnedAway, request: &Parts) -> Response {
     let body = match body(observer, turned_away, request.uri.query().unwrap_or_default()) {
