@@ -77,8 +77,8 @@ pub struct NodeStatus {
     /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
     pub excused: Vec<Problem>,
     pub maintenance: Option<Maintenance>,
-    /// When the observer saw that maintenance begin; `None` if it is older. Its date is that of the cluster's clock, which may be wrong.
-    pub left_service_at: Option<Timestamp>,
+    /// Since when the observer has known it to be out of service. The cluster dates that by its own clock, which may be wrong.
+    pub seen_out_since: Option<Timestamp>,
     /// It receives the log, but does not vote yet.
     pub is_learner: bool,
     /// Bookings have stopped, and it has no majority.

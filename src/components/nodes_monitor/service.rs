@@ -25,7 +25,7 @@ pub(super) struct Evidence {
     pub is_known_to_all: bool,
     /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
     pub may_be_forgotten: bool,
-    /// People are booking, and it has not lasted for [`TAKEOVER_SHOWS_WITHIN`].
+    /// People are booking, and this page has not known of it for [`TAKEOVER_SHOWS_WITHIN`].
     pub awaits_takeover: bool,
     pub can_be_spared: bool,
     /// It still serves travellers whom no other node does.

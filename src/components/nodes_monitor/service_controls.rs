@@ -85,11 +85,7 @@ impl ServiceControls {
         let began_ms = self.operator.maintenance_of(index).map(|maintenance| maintenance.began);
         let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
         let is_busy = self.operator.sources().last_booking_ms.is_some_and(|at| now_ms.abs_diff(at) < BUSY_FOR_MS);
-        let is_new = match node.left_service_at {
-            Some(at) => now.get().since(at) < TAKEOVER_SHOWS_WITHIN,
-            // A cluster whose clock is ahead dates it in the future.
-            None => now_ms.abs_diff(began_ms.unwrap_or(now_ms)) < TAKEOVER_SHOWS_WITHIN.as_millis() as u64,
-        };
+        let is_new = node.seen_out_since.is_none_or(|at| now.get().since(at) < TAKEOVER_SHOWS_WITHIN);
         let evidence = Evidence {
             own,
             said,

@@ -1,35 +1,27 @@
-//! When the observer has seen each maintenance begin, by its own clock.
+//! Since when the observer has known each node to be out of service, by its own clock.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use failover::Timestamp;
+use failover::{Maintenance, Timestamp};
 
-use crate::Contact;
 use crate::evidence::Evidence;
 
 #[derive(Debug, Default)]
-pub struct Maintenances {
-    /// The nodes that were known to be in service at the last review.
-    in_service: BTreeSet<usize>,
-    began: BTreeMap<usize, Timestamp>,
-}
+pub struct Maintenances(BTreeMap<usize, Timestamp>);
 
 impl Maintenances {
     pub fn review(&mut self, nodes: &[Evidence], now: Timestamp) {
         for (node, evidence) in nodes.iter().enumerate() {
-            if evidence.is_planned() {
-                if self.in_service.remove(&node) {
-                    self.began.insert(node, now);
-                }
-            } else if evidence.contact() != Contact::Unchecked {
-                self.in_service.insert(node);
-                self.began.remove(&node);
+            if evidence.maintenance() == Some(Maintenance::OutOfService) {
+                self.0.entry(node).or_insert(now);
+            } else {
+                self.0.remove(&node);
             }
         }
     }
 
-    /// See [`crate::NodeStatus::left_service_at`].
-    pub fn began(&self, node: usize) -> Option<Timestamp> {
-        self.began.get(&node).copied()
+    /// See [`crate::NodeStatus::seen_out_since`].
+    pub fn seen_since(&self, node: usize) -> Option<Timestamp> {
+        self.0.get(&node).copied()
     }
 }

@@ -58,7 +58,7 @@ impl Monitor {
             problems,
             excused,
             maintenance,
-            left_service_at: self.maintenances.began(node),
+            seen_out_since: self.maintenances.seen_since(node),
             is_learner,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.logs.of_node(node).lag().filter(|_| evidence.is_witness()),

@@ -176,7 +176,7 @@ fn a_calm_minute_costs_a_check_and_a_report_for_each_node_every_ten_seconds() {
 
 /// Regression test: with the cluster's clock five minutes behind, a node was "safe to stop" before the others had taken over.
 #[test]
-fn a_page_knows_by_its_own_clock_when_a_maintenance_began_unless_that_was_before_it_opened() {
+fn a_page_dates_a_maintenance_by_its_own_clock_from_when_it_learns_of_it() {
     let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
     page.set_maintenance(1, true);
     page.pass(20);
@@ -184,8 +184,9 @@ fn a_page_knows_by_its_own_clock_when_a_maintenance_began_unless_that_was_before
     let before = page.now;
     page.set_maintenance(2, true);
     page.pass(20);
-    let left_at = |page: &Page, node: usize| page.status().nodes[node].left_service_at;
-    assert_eq!([left_at(&page, 0), left_at(&page, 1)], [None, None]);
+    let left_at = |page: &Page, node: usize| page.status().nodes[node].seen_out_since;
+    assert_eq!(left_at(&page, 0), None);
+    assert!(left_at(&page, 1).is_some_and(|at| at <= Timestamp::from_millis(2_000)));
     assert!(left_at(&page, 2).is_some_and(|at| at >= before && at.since(before).as_secs() <= 1));
 
     page.set_maintenance(2, false);
