@@ -106,6 +106,9 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
+    /// Of the problem of a node: travellers may have gone unserved meanwhile. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub doubted: bool,
     /// Of a stop, failing bookings or a lost gateway: when bookings have succeeded and failed. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeline: Option<Timeline>,
@@ -141,6 +144,7 @@ impl Entry {
             cause: incident.cause.clone(),
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
+            doubted: incident.impact == Impact::Doubted,
             timeline: incident.timeline.clone(),
             reads: incident.reads.clone(),
             booked_after_ms: incident.booked_after_ms,
@@ -161,7 +165,7 @@ impl Entry {
             is_refuted: self.refuted,
             is_probed: self.probed,
             failed_attempts: self.failed,
-            impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
+            impact: Impact::of(self.booked, self.doubted),
             timeline: self.timeline.clone(),
             reads: self.reads.clone(),
             booked_after_ms: self.booked_after_ms,

@@ -374,7 +374,7 @@ fn judge_impact(all: &mut [Incident], record_began: Option<u64>, unserved: &Span
             Kind::Network | Kind::Unwatched => Impact::Unsaid,
             _ if has_ended_in_gap || was_blind || unwatched.overlaps(one.span()) => Impact::PartlyWatched,
             _ if one.is_open() || stops.overlaps(one.span()) || unserved.overlaps(one.span()) => Impact::Unsaid,
-            _ if one.impact == Impact::Continued => Impact::Continued,
+            _ if matches!(one.impact, Impact::Continued | Impact::Doubted) => one.impact,
             _ => Impact::NoStopSeen,
         };
     }

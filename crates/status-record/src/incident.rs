@@ -227,6 +227,18 @@ pub enum Impact {
     NoStopSeen,
     /// A gateway has seen a booking succeed.
     Continued,
+    /// Of the problem of a node: travellers may have gone unserved in it, whatever has succeeded before or after.
+    Doubted,
+}
+
+impl Impact {
+    pub(crate) const fn of(has_booked: bool, is_doubted: bool) -> Self {
+        match (has_booked, is_doubted) {
+            (_, true) => Self::Doubted,
+            (true, false) => Self::Continued,
+            (false, false) => Self::Unsaid,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -95,8 +95,6 @@ struct Open {
     resumed: Option<u64>,
     /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
-    /// Of the problem of a node: travellers have gone unserved in it, so it cannot be said that bookings have continued.
-    has_unserved: bool,
     /// Since when bookings cannot be confirmed. If that outlasts an election, it counts as if travellers had gone unserved.
     in_doubt_since: Option<u64>,
     /// Of a node that fails calls: they have been of different kinds, so none is the cause of the whole.
@@ -406,9 +404,10 @@ impl Open {
             moment.status.are_bookings_in_doubt().then(|| self.in_doubt_since.unwrap_or(moment.now_ms));
         let has_long_doubted = self.in_doubt_since.is_some_and(|since| since + FINDS_ALL_WITHIN_MS <= moment.now_ms);
         let may_have_unserved = moment.status.has_unserved || has_long_doubted;
-        self.has_unserved |= known.kind.is_of_node() && !known.is_refuted && may_have_unserved;
-        if self.has_unserved {
-            known.impact = Impact::Unsaid;
+        if known.kind.is_of_node() && !known.is_refuted && may_have_unserved {
+            known.impact = Impact::Doubted;
+        }
+        if known.impact == Impact::Doubted {
             return;
         }
 

@@ -292,13 +292,13 @@ fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_tim
         (gateway.booked, gateway.status.has_unserved) = (Some(at - 2), has_unserved);
         gateway.at(at, &[DOWN], 0);
     }
-    assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Unsaid);
+    assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Doubted);
 }
 
 /// Regression test: "bookings continued" stood beside 35 s without a majority, which an older node had kept from being found.
 #[test]
 fn bookings_have_not_continued_if_they_could_not_be_confirmed_for_longer_than_an_election_takes() {
-    for (until, impact) in [(36, Impact::Continued), (42, Impact::Unsaid)] {
+    for (until, impact) in [(36, Impact::Continued), (42, Impact::Doubted)] {
         let mut gateway = Gateway::new();
         (gateway.booked, gateway.status.reports_quorum) = (Some(22), true);
         for (at, bookings) in [(24, Bookings::Yes), (30, Bookings::Unknown), (until, Bookings::Unknown)] {

@@ -43,6 +43,27 @@ fn bookings_have_continued_only_if_one_succeeded_and_there_was_neither_a_stop_no
     assert_eq!(impacts, [Impact::PartlyWatched, Impact::Unsaid, Impact::Continued, Impact::NoStopSeen]);
 }
 
+/// Regression test: the gateways restarted in an outage and then refused everybody, and "bookings continued".
+#[test]
+fn bookings_have_not_continued_if_a_later_run_or_another_gateway_has_doubted_them() {
+    let record = |facts: &[Fact], doubted_from: u64| {
+        let mut page = page(facts, 0);
+        for entry in page.ended.iter_mut().filter(|entry| entry.kind == Down) {
+            entry.doubted = entry.began >= doubted_from * 1_000;
+            entry.booked = !entry.doubted;
+        }
+        of_page(of_three_nodes(page))
+    };
+    let impact = |replicas: &[&Replica]| {
+        history(replicas).with_browser(&[]).incidents.iter().find(|one| one.kind == Down).map(|one| one.impact)
+    };
+    let whole = [(Down, 200, 300), (Watched, 100, NOW)];
+    let restarted = [(Watched, 100, 250), (Down, 200, 250), (Down, 250, 300), (Watched, 250, NOW)];
+    assert_eq!(impact(&[&record(&restarted, NOW)]), Some(Impact::Continued));
+    assert_eq!(impact(&[&record(&restarted, 250)]), Some(Impact::Doubted));
+    assert_eq!(impact(&[&record(&whole, NOW), &record(&whole, 200)]), Some(Impact::Doubted));
+}
+
 #[test]
 fn a_cut_whose_end_was_hidden_is_partly_not_watched_only_if_there_was_a_gap() {
     let cut = Incident { end: Some(End::Unseen), ..own((LinkCut, 10, 50), "") };
