@@ -3,7 +3,7 @@
 
 use failover::Duration;
 use leptos::prelude::*;
-use monitor::{Advice, Key, MOST_ASKED, Status};
+use monitor::{Key, MOST_ASKED, Status};
 
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::config::topology;
@@ -12,9 +12,11 @@ use crate::i18n::record::record;
 use crate::i18n::situation::situation as texts;
 use crate::operator::clock::ProblemClock;
 use crate::operator::finding::{Finding, findings};
+use crate::operator::gateways::GatewayTrouble;
 use crate::operator::severity::Severity;
 use crate::operator::words::advice::{cause, remedy, shown};
-use crate::operator::words::margin::{margin, with_needed};
+use crate::operator::words::gateways::GatewayLine;
+use crate::operator::words::margin::{margin, needed};
 use crate::operator::words::matrix::sentences;
 use crate::operator::words::summary::{self, after_bookings, explanation, tally};
 use crate::operator::{Operator, use_operator};
@@ -39,31 +41,24 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
     let store = operator.cluster;
     let clock = ProblemClock::new();
 
-    // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
-    let lost = operator.select(move |now| operator.gateways().sentence(now));
-    let is_headline = operator.select(move |now| operator.gateways().is_the_only_trouble(now));
-    let caveats = operator.select(move |now| operator.gateways().caveats(now));
-    let also_lost = move || {
-        let lost = lost.get().filter(|_| !is_headline.get());
-        lost.as_deref().into_iter().chain(caveats.get()).map(|sentence| format!("{sentence} ")).collect::<String>()
-    };
-    let title = operator.select(move |now| match lost.get().filter(|_| is_headline.get()) {
-        Some(lost) if operator.gateways().may_hide_failures() => lost,
-        Some(lost) => after_bookings(now, &lost),
-        None => summary::title(now, &|problem| clock.lasted(problem)),
+    let title = operator.select(move |now| {
+        let gateways = operator.gateways();
+        match gateways.headline(now) {
+            Some(cause) if gateways.may_hide_failures() => cause,
+            Some(cause) => after_bookings(now, &cause),
+            None => summary::title(&gateways.of_nodes(now), &|problem| clock.lasted(problem)),
+        }
+    });
+    let remarks = operator.select(move |now| {
+        operator.gateways().remarks(now).into_iter().map(|sentence| sentence + " ").collect::<String>()
     });
     let why = operator.select(move |now| {
-        let of_nodes = || for_experts.unwrap_or(explanation)(now);
-        if !is_headline.get() {
-            return of_nodes();
-        }
-        // How many nodes may fail says nothing about a machine that also has the last gateway.
         let gateways = operator.gateways();
-        if gateways.is_certain() {
-            with_needed(gateways.advice(), now)
-        } else {
-            format!("{} {}", gateways.advice(), of_nodes())
+        // How many nodes may fail says nothing about a machine that also has the last gateway.
+        if gateways.is_the_only_trouble(now) && gateways.is_certain() {
+            return needed(now).unwrap_or_default();
         }
+        for_experts.unwrap_or(explanation)(&gateways.of_nodes(now))
     });
 
     let kind = operator.select(move |now| operator.gateways().severity(now));
@@ -112,7 +107,7 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
                         {status}
                     </span>
                     " "
-                    {also_lost}
+                    {remarks}
                     <span
                         data-testid="cluster-sentence"
                         data-kind=finding
@@ -135,27 +130,38 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
 /// A line of advice.
 #[derive(Clone, PartialEq)]
 struct Line {
-    kind: &'static str,
-    nodes: String,
+    /// The values of `data-kind` and `data-nodes`, unless it is about gateways.
+    of_nodes: Option<(&'static str, String)>,
+    /// `None` if the title says it.
     cause: Option<String>,
     remedy: String,
 }
 
-/// Renders the advice, in the order in which it is to be carried out.
-fn remedies(operator: Operator) -> impl IntoView {
-    let lines = operator.select(|now| {
-        let line = |advice: &Advice| Line {
-            kind: advice.remedy.as_str(),
-            nodes: advice.nodes.iter().map(usize::to_string).collect::<Vec<_>>().join(","),
-            cause: cause(advice, now),
-            remedy: remedy(advice, now),
-        };
-        shown(now).iter().map(line).collect::<Vec<_>>()
+/// Returns the advice about nodes and gateways, in the order in which it is to be carried out.
+fn lines(now: &Status, gateways: &GatewayTrouble) -> Vec<Line> {
+    let of_nodes = shown(now).iter().map(|advice| Line {
+        of_nodes: Some((advice.remedy.as_str(), Vec::from_iter(advice.nodes.iter().map(usize::to_string)).join(","))),
+        cause: cause(advice, now),
+        remedy: remedy(advice, now),
     });
 
+    let headline = gateways.headline(now);
+    let of_gateway = |line: GatewayLine| Line {
+        of_nodes: None,
+        cause: Some(line.cause).filter(|cause| Some(cause) != headline.as_ref()),
+        remedy: line.remedy.to_owned(),
+    };
+    let (first, last): (Vec<_>, Vec<_>) = gateways.lines(now).into_iter().partition(|line| line.comes_first);
+    first.into_iter().map(of_gateway).chain(of_nodes).chain(last.into_iter().map(of_gateway)).collect()
+}
+
+fn remedies(operator: Operator) -> impl IntoView {
+    let lines = operator.select(move |now| lines(now, &operator.gateways()));
     let item = |line: Line| {
+        let hook = if line.of_nodes.is_some() { "remedy" } else { "gateway-remedy" };
+        let (kind, nodes) = line.of_nodes.unzip();
         view! {
-            <li data-testid="remedy" data-kind=line.kind data-nodes=line.nodes>
+            <li data-testid=hook data-kind=kind data-nodes=nodes>
                 {line.cause.map(|cause| cause + " ").unwrap_or_default()}
                 <strong>{line.remedy}</strong>
             </li>
@@ -256,6 +262,22 @@ const fn sign(kind: Severity) -> &'static str {
 mod tests {
     use super::*;
     use crate::operator::examples::{english, well, with_dead};
+
+    #[test]
+    fn a_gateway_has_a_line_after_those_of_the_nodes_unless_its_list_may_be_their_cause() {
+        let (b, c) = (vec!["https://b".to_owned()], vec!["https://c".to_owned()]);
+        let gateways = GatewayTrouble { lost: b, with_other_nodes: c, ..GatewayTrouble::default() };
+        let beginning = |line: Line| line.cause.unwrap_or(line.remedy);
+        let beginnings =
+            |status| english(|| Vec::from_iter(lines(&status, &gateways).into_iter().map(beginning)).join("|"));
+        assert_eq!(
+            [with_dead(3, &[2]), well(3)].map(beginnings),
+            [
+                "Gateway c lists the nodes differently.|Start node 2.|Gateway b cannot be reached.",
+                "Give all gateways the same nodes, in the same order.|Gateway b cannot be reached."
+            ]
+        );
+    }
 
     #[test]
     fn experts_read_the_findings_with_the_margin_unless_no_node_has_reported() {

@@ -1,5 +1,7 @@
 //! What the gateways add to the situation of the nodes.
 
+use std::borrow::Cow;
+
 use monitor::Status;
 
 use super::{enumerate, gateways_lost, hosts, machine_name};
@@ -10,33 +12,76 @@ use crate::i18n::template::Counted;
 use crate::operator::gateways::GatewayTrouble;
 use crate::operator::severity::Severity;
 
+/// One kind of trouble of the gateways, and what to do about it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct GatewayLine {
+    pub cause: String,
+    pub remedy: &'static str,
+    /// It may be the cause of the nodes' problems, and so is dealt with before them.
+    pub comes_first: bool,
+}
+
 impl GatewayTrouble {
-    /// Returns the sentences that name them. There are none while nothing can be reached, because the cause may be this device.
-    pub fn sentence(&self, status: &Status) -> Option<String> {
+    /// Returns a line for each kind, the gravest first. There are none while nothing can be reached, because the cause may be this
+    /// device.
+    pub fn lines(&self, status: &Status) -> Vec<GatewayLine> {
         let text = maintenance();
         let nodes = Severity::of(status);
-        let say = |words: Counted<1>, origins: &[String]| Some(words.of(origins.len()).fill([&hosts(origins)?]));
-        // That a gateway reaches no node says as much.
-        let stopped = hosts(self.stopped.as_slice()).filter(|_| self.without_nodes != self.stopped.as_slice());
+        if nodes == Severity::Offline {
+            return Vec::new();
+        }
+
+        let reaches_node = nodes != Severity::Unreachable;
+        let records = if self.are_records_unreadable {
+            reaches_node.then(|| text.records_unreadable.to_owned())
+        } else {
+            say(text.gateways_withholding, &self.withholding())
+        };
+        let others = [
+            (say(text.gateways_full, &self.full), text.full_advice),
+            (gateways_lost(&self.lost), situation().gateway_advice),
+            (say(text.gateways_without_nodes, &self.without_nodes).filter(|_| reaches_node), text.no_node_advice),
+            (say(text.gateways_blocked, &self.blocked), text.reload_advice),
+            (records, text.records_advice),
+            (self.problems_elsewhere(), text.site_list_advice),
+            (say(text.gateways_refusing, &self.refusing), text.refusing_advice),
+        ];
+        let line =
+            |cause: Option<String>, remedy, comes_first| Some(GatewayLine { cause: cause?, remedy, comes_first });
+        let lists = line(say(text.gateways_with_other_nodes, &self.with_other_nodes), text.same_nodes_advice, true);
+        lists.into_iter().chain(others.into_iter().filter_map(|(cause, remedy)| line(cause, remedy, false))).collect()
+    }
+
+    /// Returns the cause that is the title of the summary; `None` if the nodes have one.
+    pub fn headline(&self, status: &Status) -> Option<String> {
+        let first = self.lines(status).into_iter().next();
+        first.filter(|_| self.is_the_only_trouble(status)).map(|line| line.cause)
+    }
+
+    /// Returns what they add to the summary of the nodes, which needs no remedy of its own.
+    pub fn remarks(&self, status: &Status) -> Vec<String> {
+        if Severity::of(status) == Severity::Offline {
+            return Vec::new();
+        }
+
         // Another list explains that a gateway has few nodes.
         let mut with_few_nodes = self.with_few_nodes.clone();
         with_few_nodes.retain(|origin| !self.with_other_nodes.contains(origin));
-        let sentences = [
-            gateways_lost(&self.lost),
-            say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
-            say(text.gateways_with_few_nodes, &with_few_nodes).filter(|_| !status.bottleneck().is_empty()),
-            say(text.gateways_full, &self.full),
-            say(text.gateways_refusing, &self.refusing),
+        // That a gateway reaches no node says as much.
+        let stopped = hosts(self.stopped.as_slice()).filter(|_| self.without_nodes != self.stopped.as_slice());
+        let remarks = [
+            say(maintenance().gateways_with_few_nodes, &with_few_nodes).filter(|_| !status.bottleneck().is_empty()),
             stopped.map(|host| record().stopped_at_gateway.fill([&host])),
-            say(text.gateways_with_other_nodes, &self.with_other_nodes),
-            say(text.gateways_withholding, &self.withholding()).filter(|_| !self.are_records_unreadable),
-            (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
-            say(text.gateways_blocked, &self.blocked),
-            self.problems_elsewhere(),
+            (!self.dissenting.is_empty()).then(|| maintenance().may_confuse_nodes.to_owned()),
         ];
+        remarks.into_iter().flatten().collect()
+    }
 
-        let sentence = sentences.into_iter().flatten().collect::<Vec<_>>().join(" ");
-        (!sentence.is_empty() && nodes != Severity::Offline).then_some(sentence)
+    /// Returns all that is said about them except the remedies; `None` if there is nothing.
+    pub fn sentence(&self, status: &Status) -> Option<String> {
+        let causes = self.lines(status).into_iter().map(|line| line.cause);
+        let sentences: Vec<String> = causes.chain(self.remarks(status)).collect();
+        (!sentences.is_empty()).then(|| sentences.join(" "))
     }
 
     fn problems_elsewhere(&self) -> Option<String> {
@@ -44,42 +89,22 @@ impl GatewayTrouble {
         Some(maintenance().troubled_elsewhere.of(self.troubled_elsewhere.len()).fill([&names]))
     }
 
-    /// Returns what casts doubt on all that is said about the nodes. Lists that differ may be the cause of any other trouble, and
-    /// refused pages outlast it, so their remedies are given beside that.
-    pub fn caveats(&self, status: &Status) -> Vec<&'static str> {
-        let needs_remedy = !self.is_the_only_trouble(status) && Severity::of(status) != Severity::Offline;
-        let caveats = [
-            (!self.dissenting.is_empty()).then(|| maintenance().may_confuse_nodes),
-            (needs_remedy && !self.with_other_nodes.is_empty()).then(|| maintenance().same_nodes_advice),
-            (needs_remedy && !self.refusing.is_empty()).then(|| maintenance().refusing_advice),
-        ];
-        caveats.into_iter().flatten().collect()
+    /// Returns the `status` to describe the nodes by. If a gateway turns travellers away, its line says why none is served.
+    pub fn of_nodes<'a>(&self, status: &'a Status) -> Cow<'a, Status> {
+        let mut status = Cow::Borrowed(status);
+        if status.has_unserved && self.turns_away() {
+            status.to_mut().has_unserved = false;
+        }
+        status
     }
 
-    /// Returns what to do about them.
-    pub fn advice(&self) -> &'static str {
-        if !self.with_other_nodes.is_empty() {
-            maintenance().same_nodes_advice
-        } else if !self.full.is_empty() {
-            maintenance().full_advice
-        } else if !self.lost.is_empty() {
-            situation().gateway_advice
-        } else if !self.without_nodes.is_empty() {
-            maintenance().no_node_advice
-        } else if !self.blocked.is_empty() {
-            maintenance().reload_advice
-        } else if self.lacks_record() {
-            maintenance().records_advice
-        } else if !self.troubled_elsewhere.is_empty() {
-            maintenance().site_list_advice
-        } else {
-            maintenance().refusing_advice
-        }
+    fn turns_away(&self) -> bool {
+        !self.full.is_empty() || !self.refusing.is_empty()
     }
 
     /// Returns whether travellers may fail at a gateway without this page hearing of it.
     pub fn may_hide_failures(&self) -> bool {
-        self.lacks_record() || !self.full.is_empty() || !self.refusing.is_empty()
+        self.lacks_record() || self.turns_away()
     }
 
     fn lacks_record(&self) -> bool {
@@ -111,12 +136,22 @@ impl GatewayTrouble {
     }
 }
 
+fn say(words: Counted<1>, origins: &[String]) -> Option<String> {
+    Some(words.of(origins.len()).fill([&hosts(origins)?]))
+}
+
 #[cfg(test)]
 mod tests {
     use monitor::Bookings;
 
     use super::*;
     use crate::operator::examples::{changed, english, failing_bookings, intercepted, offline, well, with_dead};
+    use crate::operator::words::summary::explanation;
+
+    /// Returns each line with its remedy.
+    fn lines(trouble: &GatewayTrouble, status: &Status) -> String {
+        english(|| trouble.lines(status).iter().map(|line| format!("{} {}", line.cause, line.remedy)).collect())
+    }
 
     fn every_trouble() -> GatewayTrouble {
         GatewayTrouble {
@@ -141,14 +176,18 @@ mod tests {
     }
 
     #[test]
-    fn a_shorter_list_confuses_no_nodes_and_has_its_remedy_beside_other_trouble() {
+    fn a_shorter_list_confuses_no_nodes_and_is_corrected_before_other_trouble() {
         let shorter = GatewayTrouble { with_other_nodes: vec!["https://b".into()], ..GatewayTrouble::default() };
         let swapped = GatewayTrouble { dissenting: vec!["https://b".into()], ..shorter.clone() };
-        let cases = [(&shorter, well(3)), (&shorter, failing_bookings()), (&swapped, well(3))];
         assert_eq!(
-            cases.map(|(trouble, status)| english(|| trouble.caveats(&status).concat())),
-            ["", "Give all gateways the same nodes, in the same order.", "This page may take one node for another."]
+            [&shorter, &swapped].map(|trouble| english(|| trouble.remarks(&well(3)).concat())),
+            ["", "This page may take one node for another."]
         );
+        assert_eq!(
+            lines(&shorter, &failing_bookings()),
+            "Gateway b lists the nodes differently. Give all gateways the same nodes, in the same order."
+        );
+        assert!(shorter.lines(&failing_bookings())[0].comes_first);
     }
 
     /// Regression test: the page said that everything was working, while bookings failed at that gateway.
@@ -170,11 +209,8 @@ mod tests {
         let omitted = GatewayTrouble { troubled_elsewhere: vec!["/node/2".into()], ..GatewayTrouble::default() };
         assert!(blocked.is_the_only_trouble(&well(3)) && omitted.is_the_only_trouble(&well(2)));
 
-        let words = |trouble: GatewayTrouble| {
-            english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice()))
-        };
         assert_eq!(
-            [blocked, omitted].map(words),
+            [blocked, omitted].map(|trouble| lines(&trouble, &well(3))),
             [
                 "This page does not see the new gateway b. Reload it to see whether bookings succeed there.",
                 "A problem concerns /node/2, which this browser’s list lacks. \
@@ -192,7 +228,7 @@ mod tests {
             [true, true, false]
         );
         assert_eq!(
-            english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice())),
+            lines(&trouble, &well(3)),
             "Gateway b is full, and turns visitors away. \
              Find “refused with 503” in the gateway’s log, which says what to change."
         );
@@ -203,7 +239,7 @@ mod tests {
         let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
         assert!(trouble.is_the_only_trouble(&well(3)) && trouble.may_hide_failures());
         assert_eq!(
-            english(|| format!("{} {}", trouble.sentence(&well(3)).unwrap_or_default(), trouble.advice())),
+            lines(&trouble, &well(3)),
             "Gateway b refuses pages from an unlisted address, and nobody books there. \
              Find “Refused a page” in the gateway’s log. If that address is yours, add it to --origin."
         );
@@ -222,10 +258,16 @@ mod tests {
     }
 
     #[test]
-    fn the_remedy_for_refused_pages_stays_beside_a_dead_node() {
+    fn refused_pages_have_their_line_beside_a_dead_node_and_it_replaces_the_general_doubt() {
         let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
-        assert_eq!(trouble.caveats(&with_dead(3, &[2])), [maintenance().refusing_advice]);
-        assert_eq!(trouble.caveats(&well(3)), [""; 0]);
+        let status =
+            changed(with_dead(3, &[2]), |status| (status.bookings, status.has_unserved) = (Bookings::Unknown, true));
+        assert_eq!(lines(&trouble, &status), lines(&trouble, &well(3)));
+        assert_eq!(
+            english(|| explanation(&trouble.of_nodes(&status))),
+            "Bookings cannot be confirmed. Do not stop nodes 0 and 1."
+        );
+        assert!(GatewayTrouble::default().of_nodes(&status).has_unserved);
     }
 
     #[test]
@@ -236,7 +278,7 @@ mod tests {
         assert!(!trouble.is_the_only_trouble(&planned) && !trouble.is_certain());
 
         let blocked = GatewayTrouble { blocked: vec!["https://c".into()], ..trouble };
-        assert_eq!(blocked.advice(), maintenance().reload_advice);
+        assert_eq!(blocked.lines(&well(3))[0].remedy, maintenance().reload_advice);
     }
 
     #[test]
@@ -254,27 +296,26 @@ mod tests {
         let sentence = |status| english(|| every_trouble().sentence(&status).unwrap_or_default());
         assert_eq!(
             sentence(well(3)),
-            "Gateways a and b cannot be reached. Gateway c reaches no node. Gateway d lists the nodes differently. \
+            "Gateway d lists the nodes differently. Gateways a and b cannot be reached. Gateway c reaches no node. \
              The gateways’ record cannot be loaded."
         );
         assert_eq!(
             sentence(with_dead(3, &[0, 1, 2])),
-            "Gateways a and b cannot be reached. Gateway d lists the nodes differently."
+            "Gateway d lists the nodes differently. Gateways a and b cannot be reached."
         );
         assert_eq!(sentence(offline(true)), "");
         assert_eq!(GatewayTrouble::default().sentence(&well(3)), None);
     }
 
     #[test]
-    fn the_gravest_trouble_of_the_gateways_decides_the_advice() {
-        let lost = GatewayTrouble { with_other_nodes: Vec::new(), ..every_trouble() };
-        let without_nodes = GatewayTrouble { lost: Vec::new(), ..lost.clone() };
-        let unreadable = GatewayTrouble { without_nodes: Vec::new(), ..without_nodes.clone() };
+    fn each_trouble_of_the_gateways_has_its_remedy_also_beside_a_dead_node() {
         let text = maintenance();
-        assert_eq!(
-            [every_trouble(), lost, without_nodes, unreadable].map(|trouble| trouble.advice()),
-            [text.same_nodes_advice, situation().gateway_advice, text.no_node_advice, text.records_advice]
-        );
+        for status in [well(3), with_dead(3, &[2])] {
+            assert_eq!(
+                Vec::from_iter(every_trouble().lines(&status).iter().map(|line| line.remedy)),
+                [text.same_nodes_advice, situation().gateway_advice, text.no_node_advice, text.records_advice]
+            );
+        }
     }
 
     #[test]

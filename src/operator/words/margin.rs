@@ -60,7 +60,7 @@ fn without_spare(status: &Status) -> String {
     } else if is_matter_of_majority && are_all_down && !status.has_unidentified_voter() {
         texts().next_stops.to_owned()
     } else {
-        followed_by(evidence().next_may_stop, &needed)
+        with_needed(evidence().next_may_stop, status)
     }
 }
 
@@ -70,16 +70,14 @@ pub fn doubt_about_unlisted(status: &Status) -> Option<String> {
     (count > 0).then(|| problems().unlisted_in_doubt.of(count).number(count as u64))
 }
 
-/// Returns a `sentence`, followed by the nodes that must not be stopped.
-pub fn with_needed(sentence: &str, status: &Status) -> String {
-    followed_by(sentence, &if status.is_checked() { status.indispensable() } else { Vec::new() })
+/// Returns which nodes must not be stopped, if any are known.
+pub fn needed(status: &Status) -> Option<String> {
+    let needed = status.indispensable();
+    (status.is_checked() && !needed.is_empty()).then(|| problems().needed.fill([&with_article(&needed)]))
 }
 
-fn followed_by(sentence: &str, needed: &[usize]) -> String {
-    if needed.is_empty() {
-        return sentence.to_owned();
-    }
-    format!("{sentence} {}", problems().needed.fill([&with_article(needed)]))
+fn with_needed(sentence: &str, status: &Status) -> String {
+    needed(status).map_or_else(|| sentence.to_owned(), |needed| format!("{sentence} {needed}"))
 }
 
 #[cfg(test)]

@@ -78,7 +78,7 @@ async fn trouble_with_the_record_is_said(browser: &Browser) {
         browser.click(REFRESH).await;
     };
     becomes("failing").await;
-    let situation = "The gateways’ record cannot be loaded.|3 of 3 nodes are healthy. This page would not see bookings fail.* is not cached.";
+    let situation = "The gateways’ record cannot be loaded.|3 of 3 nodes are healthy.|This page would not see bookings fail.* is not cached.";
     yields(browser, &format!(".situation[data-tone=warn] {SITUATION}"), PARTS, &[situation]).await;
     yields(browser, CAVEATS, CONTENT, &["The record of 127.0.0.1:* cannot be loaded*"]).await;
 
