@@ -3,7 +3,7 @@
 use super::status::status;
 use super::template::{Counted, Template, t};
 use super::texts;
-use crate::api_service::answer::ORIGIN_NOT_ALLOWED;
+use crate::api_service::answer::{INTERCEPTED, ORIGIN_NOT_ALLOWED};
 use crate::api_service::failover::{Duration, Unsendable};
 use crate::api_service::{ApiError, needs_upgrade};
 
@@ -57,6 +57,9 @@ texts! {
         blocked =
             "Votre rôle ne permet pas cette action, ou un pare-feu l’a bloquée. Adressez-vous à votre administrateur.",
             "Your role does not allow this action, or a firewall has blocked it. Ask your administrator.";
+        intercepted =
+            "Un pare-feu ou un proxy bloque l’accès au service. Votre compte n’est pas en cause. Réessayez plus tard, ou prévenez votre administrateur.",
+            "A firewall or a proxy is blocking access to the service. Nothing is wrong with your account. Try again later, or tell your administrator.";
         forbidden =
             "Votre rôle ne permet pas cette action. Demandez l’accès à votre administrateur.",
             "Your role does not allow this action. Ask your administrator for access.";
@@ -124,6 +127,7 @@ pub fn error_text(error: &ApiError) -> String {
         ApiError::OutcomeUnknown { node: None } => text.unknown,
         ApiError::Unauthorized { message } => return text.with(text.unauthorized, message.as_deref()),
         ApiError::Refused { code: Some(code), .. } if code == ORIGIN_NOT_ALLOWED => text.origin,
+        ApiError::Refused { code: Some(code), .. } if code == INTERCEPTED => text.intercepted,
         ApiError::Refused { status, code, message } => {
             let advice = match status {
                 403 if code.is_none() && message.is_none() => text.blocked,
@@ -187,6 +191,7 @@ mod tests {
             ApiError::Unauthorized { message: None },
             ApiError::Refused { status: 409, code: None, message: Some("seat taken".into()) },
             ApiError::Refused { status: 403, code: Some(ORIGIN_NOT_ALLOWED.into()), message: None },
+            ApiError::Refused { status: 403, code: Some(INTERCEPTED.into()), message: None },
             ApiError::Server { status: 500 },
             ApiError::Throttled { wait: Some(Duration::from_secs(12)) },
             ApiError::Decode { path: "/api/auth/login".into(), detail: "missing field `role`".into() },

@@ -46,8 +46,8 @@ pub(crate) struct CallRequest {
     pub repeat: Repeat,
     pub idempotency_key: Option<Arc<str>>,
     pub target: Target,
-    /// A node that is used only if no other one can serve the request.
-    pub avoid: Option<NodeId>,
+    /// The nodes that are used only if no other one can serve the request.
+    pub avoid: Vec<NodeId>,
     /// The deadline for all attempts together, which replaces that of the policy.
     pub timeout: Option<Duration>,
     pub max_body_bytes: usize,
@@ -83,7 +83,7 @@ impl CallRequest {
             repeat: if is_read { Repeat::Harmless } else { Repeat::NeedsKey },
             idempotency_key: None,
             target: if is_read { Target::AnyNode } else { Target::Leader },
-            avoid: None,
+            avoid: Vec::new(),
             timeout: None,
             max_body_bytes: Request::MAX_BODY_BYTES,
             validate: None,
@@ -118,7 +118,7 @@ impl CallRequest {
             slow: self.is_slow,
             background: self.is_background,
             with_headers: needs_preflight,
-            avoid: self.avoid,
+            avoid: self.avoid.first().copied(),
             deadline: None,
         }
     }

@@ -36,7 +36,7 @@ pub(crate) struct Coalescer {
 impl Coalescer {
     /// Returns the key of a read that can be shared; `None` for every other request.
     pub fn key(&self, request: &CallRequest, seen_index: u64) -> Option<ReadKey> {
-        let has_own_options = request.avoid.is_some() || request.timeout.is_some() || request.is_streamed;
+        let has_own_options = !request.avoid.is_empty() || request.timeout.is_some() || request.is_streamed;
         let is_authenticated_get = &*request.method == "GET" && request.access == Access::Authenticated;
         if has_own_options || !is_authenticated_get || !request.protocol.hooks.coalesces_reads() {
             return None;

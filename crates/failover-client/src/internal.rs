@@ -7,7 +7,7 @@ pub mod address {
 
 pub mod answer {
     pub use crate::compat::internal::answer::*;
-    pub use crate::vcube::answer::{ORIGIN_NOT_ALLOWED, about_field, json};
+    pub use crate::vcube::answer::{INTERCEPTED, ORIGIN_NOT_ALLOWED, about_field, json};
 }
 
 #[cfg(feature = "browser")]

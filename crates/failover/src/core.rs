@@ -139,10 +139,23 @@ impl Failover {
     ///
     /// A slow read is then a *long poll*: its timeout counts against no node. Its node is checked meanwhile, and it moves if that fails.
     pub fn submit_with_timeout(&mut self, call: CallId, spec: CallSpec, timeout: Duration, now: Timestamp) {
+        self.submit_avoiding(call, spec, Some(timeout), &[], now);
+    }
+
+    /// Submits a call that treats all `avoided` nodes like [`CallSpec::avoid`].
+    #[doc(hidden)]
+    pub fn submit_avoiding(
+        &mut self,
+        call: CallId,
+        spec: CallSpec,
+        timeout: Option<Duration>,
+        avoided: &[NodeId],
+        now: Timestamp,
+    ) {
         self.notice_late_wakeup(now);
 
-        let call = self.new_call(call, CallSpec { deadline: Some(timeout), ..spec }, now);
-        self.submit(call.with_min_attempt_timeout(timeout), now);
+        let call = self.new_call(call, CallSpec { deadline: timeout.or(spec.deadline), ..spec }, now);
+        self.submit(call.with_min_attempt_timeout(timeout.unwrap_or_default()).avoiding(avoided), now);
 
         self.finish_event(now);
     }

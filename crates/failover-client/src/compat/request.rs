@@ -138,7 +138,7 @@ impl From<ApiRequest> for CallRequest {
             is_slow: legacy.slow,
             is_background: legacy.background,
             idempotency_key: legacy.idempotency_key,
-            avoid: legacy.avoid,
+            avoid: legacy.avoid.into_iter().collect(),
             validate: match legacy.expected {
                 Expected::Json => Some(vcube::is_json),
                 Expected::NoPage => Some(vcube::is_no_page),

@@ -112,7 +112,7 @@ impl Driver {
     /// Registers a new call and hands it to the core, which decides where and when its attempts start.
     fn submit(&self, call: CallId, pending: PendingCall) {
         let spec = self.call_spec(&pending.request, &pending.caller);
-        let timeout = pending.request.timeout;
+        let (timeout, avoided) = (pending.request.timeout, pending.request.avoid.clone());
 
         if !pending.request.is_read {
             self.0.coalescer.borrow_mut().invalidate();
@@ -124,10 +124,7 @@ impl Driver {
         self.update_trial_reads(&pending, None, &[]);
         self.0.calls.borrow_mut().insert(call, pending);
 
-        match timeout {
-            Some(timeout) => self.command(|core, now| core.submit_with_timeout(call, spec, timeout, now)),
-            None => self.event(Event::Submit { call, spec }),
-        }
+        self.command(|core, now| core.submit_avoiding(call, spec, timeout, &avoided, now));
     }
 
     fn add_waiter(&self, call: CallId, waiter: Waiter) {

@@ -80,6 +80,8 @@ pub(crate) struct CallInfo {
     pub is_stale: bool,
     /// Whether the call is a write that this response confirms, or that some attempt may have applied.
     pub may_have_applied: bool,
+    /// Something in front of the node has written it, which refuses everybody.
+    pub is_intercepted: bool,
 }
 
 impl Response {

@@ -111,6 +111,9 @@ const ORIGIN_REFUSED: &str = "Invalid CORS request";
 /// The code of [`ApiError::Refused`] for such a response.
 pub const ORIGIN_NOT_ALLOWED: &str = "origin_not_allowed";
 
+/// The code of [`ApiError::Refused`] if a firewall or a proxy refuses everybody, whoever they are.
+pub const INTERCEPTED: &str = "intercepted";
+
 impl ErrorBody {
     /// Returns the error code if it has the form of the contract's codes, such as `not_found`. Decisions based on a
     /// code must not be triggered by the "Not Found" of a framework that lacks the route.
@@ -289,6 +292,9 @@ pub fn refusal(response: &Response) -> Option<ApiError> {
         status @ (300..=399 | 500..=599) => Some(ApiError::Server { status }),
         403 if matches!(&body, Body::Other(text) if text.contains(ORIGIN_REFUSED)) => {
             Some(ApiError::Refused { status: 403, code: Some(ORIGIN_NOT_ALLOWED.to_owned()), message: None })
+        }
+        403 if response.call.is_intercepted => {
+            Some(ApiError::Refused { status: 403, code: Some(INTERCEPTED.to_owned()), message: None })
         }
         status => Some(parse_or_default::<ErrorBody>(&body).into_refusal(status)),
     }

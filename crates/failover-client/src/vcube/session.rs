@@ -6,11 +6,14 @@
 //! Frameworks confuse the two refusals: some answer 403 to an expired session, and some answer 401 to a write in a
 //! valid one when any other error has occurred, because the page of the error requires a login. Without a code of the
 //! contract, such a refusal ends the session only if the user is refused even what that user may always read
-//! (`Builder::session_check`), and only if it does not come from a firewall.
+//! (`Builder::session_check`).
+//!
+//! A firewall, or a proxy whose key has changed, answers with the same statuses and often in JSON. It gives itself away by
+//! refusing the node's health check too. Such a refusal says nothing about the user, and the request goes to another node.
 //!
 //! Many frameworks also require credentials for everything, so a public read that is refused is repeated with them.
 
-use failover::{Author, Duration, NodeId};
+use failover::{Author, NodeId};
 
 use super::{answer, body};
 use crate::call::{Access, CallRequest};
@@ -18,8 +21,8 @@ use crate::driver::Caller;
 use crate::http::Response;
 use crate::{Client, Error};
 
-/// That outlasts the pause between two health checks.
-const INTERCEPTION_COUNTS_FOR: Duration = Duration::from_secs(60);
+/// If this many nodes refuse a request, the same firewall stands in front of all.
+const MOST_ASKED: usize = 5;
 
 /// Makes a call, and further ones for as long as a refusal is in doubt.
 pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Caller) -> Result<Response, Error> {
@@ -30,7 +33,7 @@ pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Cal
     }
 
     let mut response = send_until_conclusive(client, &mut request, caller, may_add_token).await?;
-    if request.access != Access::Authenticated {
+    if request.access != Access::Authenticated || response.call.is_intercepted {
         return Ok(response);
     }
 
@@ -54,7 +57,7 @@ pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Cal
 
 /// Sends `request`. A doubtful refusal is confirmed at another node, and a public read that is refused is repeated with
 /// the token if `may_add_token`. That makes at most four calls: one without and one with the token, each with its
-/// confirmation. Afterwards `request` is the one that was sent last.
+/// confirmation. Each node whose requests are intercepted adds one. Afterwards `request` is the one that was sent last.
 async fn send_until_conclusive(
     client: &Client,
     request: &mut CallRequest,
@@ -63,8 +66,8 @@ async fn send_until_conclusive(
 ) -> Result<Response, Error> {
     let started_at = client.now();
     let total_timeout = request.timeout;
-    let originally_avoided = request.avoid;
-    let mut is_confirmation = false;
+    let mut shut = request.avoid.clone();
+    let mut unconfirmed: Option<Response> = None;
     let mut may_have_applied = false;
 
     loop {
@@ -76,17 +79,30 @@ async fn send_until_conclusive(
                 return Err(error);
             }
         };
-
         may_have_applied |= response.call.may_have_applied;
+
+        if let Some(node) = intercepted_node(client, request, &response).await {
+            let most_asked = client.0.driver.read(|core, _| core.len()).min(MOST_ASKED);
+            if !request.avoid.contains(&node) && request.avoid.len() + 1 < most_asked {
+                shut.push(node);
+                request.avoid.push(node);
+                continue;
+            }
+            // If no other node can be asked, the word of the first one stands.
+            (response.status, response.call.is_intercepted) = (403, true);
+            response = unconfirmed.clone().unwrap_or(response);
+        }
         response.call.may_have_applied = may_have_applied;
 
-        if !is_confirmation && needs_confirmation(client, request, &response) {
-            request.avoid = response.node_id();
-            is_confirmation = true;
+        if response.call.is_intercepted {
+            return Ok(response);
+        } else if unconfirmed.is_none() && needs_confirmation(client, request, &response) {
+            request.avoid.extend(response.node_id());
+            unconfirmed = Some(response);
         } else if may_add_token && request.access == Access::Public && is_auth_error(response.status) {
             request.access = Access::Authenticated;
-            request.avoid = originally_avoided;
-            is_confirmation = false;
+            request.avoid.clone_from(&shut);
+            unconfirmed = None;
         } else {
             return Ok(response);
         }
@@ -117,14 +133,22 @@ fn needs_confirmation(client: &Client, request: &CallRequest, response: &Respons
     }
 
     // Some frameworks refuse a wrong password without a body, and count each attempt against the account.
-    let may_be_repeated = !request.is_rate_limited || has_check_been_intercepted(client, node);
-    is_auth_error(response.status) && !super::is_json(response) && node_count > 1 && may_be_repeated
+    is_auth_error(response.status) && !super::is_json(response) && node_count > 1 && !request.is_rate_limited
 }
 
-/// Returns whether something else than the node has lately answered its health check.
-fn has_check_been_intercepted(client: &Client, node: NodeId) -> bool {
-    let at = client.0.driver.read(|core, _| core.check_throttled_at(core.index_of(node)?));
-    at.is_some_and(|at| client.now().since(at) < INTERCEPTION_COUNTS_FOR)
+/// Returns the node of a `refusal` if its health check is now refused with the same status, although that needs no credentials.
+async fn intercepted_node(client: &Client, refused: &CallRequest, refusal: &Response) -> Option<NodeId> {
+    let is_health_public = client.features().is_some();
+    if !is_auth_error(refusal.status) || has_contract_code(refusal) || !is_health_public {
+        return None;
+    }
+
+    let check = CallRequest {
+        access: Access::Anonymous,
+        ..CallRequest::new("GET", &refused.protocol.health_path, refused.protocol.clone())
+    };
+    let response = client.0.driver.send_to_url(refusal.call.node_url.clone()?, &check, &None).await.ok()?;
+    refusal.node_id().filter(|_| response.status == refusal.status)
 }
 
 /// Returns whether an error response has a code of the contract, which shows that the node itself has written it.
@@ -142,7 +166,7 @@ async fn has_session_ended(
     let path_for = client.0.session_check?;
     let path = path_for(caller.as_ref()?);
     let read = CallRequest {
-        avoid: refusal.node_id(),
+        avoid: refused.avoid.iter().copied().chain(refusal.node_id()).collect(),
         validate: Some(super::is_json),
         timeout: refused.timeout,
         ..CallRequest::new("GET", &path, refused.protocol.clone())
@@ -151,26 +175,11 @@ async fn has_session_ended(
     let response = client.0.driver.send(read, caller.clone()).await.ok()?;
     if response.is_success() {
         Some(false)
-    } else if is_auth_error(response.status) && !is_from_firewall(client, refused, &response).await {
+    } else if is_auth_error(response.status) && intercepted_node(client, refused, &response).await.is_none() {
         Some(true)
     } else {
         None
     }
-}
-
-/// Returns whether a refusal has nothing to do with the token, because even the health check is now refused with a 403 that is
-/// no JSON, although it has worked without credentials before.
-async fn is_from_firewall(client: &Client, refused: &CallRequest, refusal: &Response) -> bool {
-    if refusal.status != 403 || super::is_json(refusal) || client.features().is_none() {
-        return false;
-    }
-
-    let check = CallRequest {
-        access: Access::Anonymous,
-        timeout: refused.timeout,
-        ..CallRequest::new("GET", &refused.protocol.health_path, refused.protocol.clone())
-    };
-    client.0.driver.send(check, None).await.is_ok_and(|response| response.status == 403)
 }
 
 /// Returns whether a response with this status refuses the caller.

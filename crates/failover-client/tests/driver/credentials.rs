@@ -87,3 +87,52 @@ fn a_web_page_with_403_ends_the_session_only_if_health_checks_still_pass() {
     let refused = read(&mut stage, |read| read);
     assert!(matches!(refused, Err(ApiError::Refused { status: 403, .. })), "{refused:?}");
 }
+
+/// Starts three nodes that have served a signed-in user. Then something answers everything with `status` in front of the `shut` ones.
+fn behind_barriers(shut: &[usize], status: u16, body: &'static str) -> Stage {
+    let mut stage = Stage::with_scripts(3, [0, 1, 2].map(|node| (node, healthy(|_| json(200, "[]")))));
+    stage.api.set_identity(Some(Identity { user_id: "ana".into(), role: "USER".into(), token: Some("t".into()) }));
+    stage.run(stage.api.perform_health_check());
+    shut.iter().for_each(|node| stage.script(*node, Rc::new(move |_| json(status, body))));
+    stage
+}
+
+/// Returns the results of a read, a booking and a sign-in.
+fn errands(stage: &mut Stage) -> [Result<(), ApiError>; 3] {
+    let api = stage.api;
+    let sign_in = api.post("/api/auth/login").json(&1).public().idempotent().rate_limited();
+    [api.get("/x"), api.post("/reservations/").json(&1), sign_in].map(|request| stage.run(submit(request)))
+}
+
+const BARRIERS: [(u16, &str); 4] =
+    [(403, r#"{"message":"Forbidden"}"#), (401, r#"{"message":"No API key"}"#), (403, "<html>"), (401, "")];
+
+/// Regression test: after the proxies of two nodes had got a new key, everybody was signed out, and no password was right.
+#[test]
+fn requests_go_around_all_nodes_whose_health_check_is_refused_like_them() {
+    for (status, body) in BARRIERS {
+        for shut in [[0, 1], [0, 2], [1, 2]] {
+            let mut stage = behind_barriers(&shut, status, body);
+            assert_eq!(errands(&mut stage), [Ok(()), Ok(()), Ok(())], "{status} {body} at {shut:?}");
+        }
+    }
+}
+
+#[test]
+fn a_refusal_of_everybody_at_all_nodes_is_neither_the_end_of_a_session_nor_a_wrong_password() {
+    for (status, body) in BARRIERS {
+        let mut stage = behind_barriers(&[0, 1, 2], status, body);
+        let intercepted = ApiError::Refused { status: 403, code: Some("intercepted".into()), message: None };
+        assert_eq!(errands(&mut stage), [(); 3].map(|()| Err(intercepted.clone())), "{status} {body}");
+        assert_eq!(stage.requests().len(), 9, "each asks each node once");
+    }
+}
+
+#[test]
+fn a_session_that_the_only_open_node_refuses_has_ended() {
+    for (open, shut) in [(0, [1, 2]), (2, [0, 1])] {
+        let mut stage = behind_barriers(&shut, 403, FORBIDDEN);
+        stage.script(open, healthy(|_| json(401, r#"{"error":"unauthorized"}"#)));
+        assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })), "{open}");
+    }
+}

@@ -221,6 +221,11 @@ impl Call {
         Self { min_attempt_timeout: timeout, ..self }
     }
 
+    pub fn avoiding(mut self, nodes: &[NodeId]) -> Self {
+        self.tried.extend(nodes.iter().filter(|node| Some(**node) != self.spec.avoid));
+        self
+    }
+
     /// Returns when a waiting call is due. While it waits for nothing else, the timers of its attempts apply.
     pub fn due(&self) -> Option<Timestamp> {
         match self.waiting_for? {
