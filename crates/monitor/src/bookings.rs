@@ -354,13 +354,14 @@ impl Ledger {
     }
 
     /// Those whom a stop turns away may be served at another gateway, so they count only while all are heard. Of those whom the gateway
-    /// turns away itself, it does not even know whether they are travellers, so they count only while nobody is served anything.
+    /// turns away itself, it does not even know whether they are travellers, so they count only while nobody gets as far as the seats. An
+    /// uptime check may read the departures.
     fn review_doubts(&mut self, now: Timestamp) -> bool {
         let has_doubt = |doubt: &mut Doubt| doubt.review(&self.outcomes, self.succeeded_at, now);
         let in_stop =
             self.doubt_in_stop.as_mut().is_some_and(|doubt| has_doubt(doubt) || self.explained.leaves_doubt());
         let otherwise = has_doubt(&mut self.doubt) || self.streak.leaves_doubt_with(self.failing_gateways);
-        let served_at = Errand::ALL.into_iter().filter_map(|errand| self.outcomes.served_at(errand)).max();
+        let served_at = self.outcomes.served_at(Errand::load(Read::Seats));
         let serves_nobody = served_at.max(self.succeeded_at).is_none_or(|at| now.since(at) >= SERVED_AGAIN_WITHIN);
         otherwise || (in_stop && !self.misses_gateway) || (self.is_turning_away && serves_nobody)
     }

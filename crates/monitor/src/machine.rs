@@ -201,7 +201,9 @@ impl Monitor {
         self.maintenances.review(&self.evidence, now);
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
-        self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
+        // Reports count until their nodes turn out to belong to another cluster, and then none may come that would correct them.
+        let unlisted = if diagnosis.is_outsider() { Finding::Absent } else { diagnosis.unlisted_members.finding() };
+        self.tracks.unlisted_down.update(Key::UnlistedDown, unlisted, now);
 
         let judgement = self.stop(&diagnosis).judge();
         let stop = judgement.finding;

@@ -112,7 +112,7 @@ pub const STABLE_AFTER: Duration = secs(60);
 
 /// A booking that ends this soon after a failure may have been made before it.
 pub const BOOKING_TAKES: Duration = Duration::from_millis(500);
-/// A traveller whose page is open is served something within this time.
+/// A traveller who looks at the seats of a departure is served them again within this time.
 pub const SERVED_AGAIN_WITHIN: Duration = secs(15);
 /// For this time, a booking shows that a backend works which reports nothing.
 pub const BOOKING_COUNTS_FOR: Duration = secs(30);

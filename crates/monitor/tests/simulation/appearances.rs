@@ -480,3 +480,18 @@ fn a_lost_node_that_the_gateways_hear_to_be_reached_elsewhere_is_unreachable_and
         assert_eq!(observer.status().problems[0].fault.is_unreachable(), !reached_elsewhere.is_empty());
     }
 }
+
+/// Regression test: "1 member that is not in the list is down" stayed, by the first report of a node of another cluster.
+#[test]
+fn the_missing_members_of_another_cluster_are_no_problem() {
+    let mut observer = Observer::start();
+    let strangers = vec![Member { id: "d".into(), is_up: Some(false) }];
+    observer.nodes[0].failure = REFUSED;
+    observer.nodes[1].reply = Reply::Report(PeerReport { size: 4, strangers, ..PeerReport::default() });
+    observer.pass(10);
+    assert!(observer.status().problem(Key::UnlistedDown).is_some());
+
+    observer.nodes[1..].iter_mut().for_each(|node| node.is_foreign = true);
+    observer.pass(15);
+    assert_eq!(observer.status().problem(Key::UnlistedDown), None);
+}

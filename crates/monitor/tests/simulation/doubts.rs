@@ -59,13 +59,16 @@ fn bookings_are_in_doubt_if_the_leader_stays_unavailable_for_one_traveller_but_n
     }
 }
 
-/// Regression test: "No node has served the last travellers", while one gateway was full and the other served them all.
+/// Regression test: bookings were in doubt while one gateway was full and the other served everybody. And they "continued" while all
+/// pages were refused, because an uptime check read the departures.
 #[test]
-fn those_whom_the_gateway_turns_away_itself_leave_a_doubt_only_while_nobody_is_served_anything() {
+fn those_whom_the_gateway_turns_away_itself_leave_a_doubt_only_while_nobody_gets_the_seats() {
     let (page, mut ledger) = (after(0, &[]), Ledger::default());
     let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Served);
     let read = ReadAttempt { kind, order: 1, began: second(1), outcome, is_refresh: false };
     ledger.count_read(0, read, page.status(), second(1));
+    let probe = ReadAttempt { kind: Step::Load(Read::Departures), began: second(10), ..read };
+    ledger.count_read(0, probe, page.status(), second(10));
 
     for (at, is_turning_away, is_in_doubt) in [(15, true, false), (16, true, true), (17, false, false)] {
         ledger.note_turning_away(is_turning_away);
