@@ -58,8 +58,8 @@ texts! {
             "Votre rôle ne permet pas cette action, ou un pare-feu l’a bloquée. Adressez-vous à votre administrateur.",
             "Your role does not allow this action, or a firewall has blocked it. Ask your administrator.";
         intercepted =
-            "Un pare-feu ou un proxy bloque l’accès au service. Votre compte n’est pas en cause. Réessayez plus tard, ou prévenez votre administrateur.",
-            "A firewall or a proxy is blocking access to the service. Nothing is wrong with your account. Try again later, or tell your administrator.";
+            "Un pare-feu ou un proxy bloque l’accès au service. Réessayez plus tard, ou prévenez votre administrateur.",
+            "A firewall or a proxy is blocking access to the service. Try again later, or tell your administrator.";
         forbidden =
             "Votre rôle ne permet pas cette action. Demandez l’accès à votre administrateur.",
             "Your role does not allow this action. Ask your administrator for access.";
