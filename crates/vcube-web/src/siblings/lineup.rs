@@ -112,7 +112,13 @@ impl Lineup {
     /// Compares the nodes position by position.
     pub fn compare(&self, other: &Self) -> Agreement {
         let count = self.ranks.len();
-        let (own_ids, other_ids) = (self.known_ids(), other.known_ids());
+        let (mut own_ids, other_ids) = (self.known_ids(), other.known_ids());
+        // A gateway that reaches no node may remember a cluster that has been recreated since.
+        let is_any_blind = self.reaches_node == Some(false) || other.reaches_node == Some(false);
+        if is_any_blind && own_ids.iter().all(|own| other_ids.iter().all(|other| own.1 != other.1)) {
+            own_ids.clear();
+        }
+
         let all: BTreeSet<_> = own_ids.iter().chain(&other_ids).map(|(_, id)| id).collect();
         // For each id here and each id there: whether they are equal, and whether their positions are.
         let pairs =
@@ -225,6 +231,17 @@ mod tests {
         for (one, other, expected) in cases {
             assert_eq!(lineup(one).compare(&lineup(other)), expected, "{one} and {other}");
             assert_eq!(lineup(other).compare(&lineup(one)), expected, "{other} and {one}");
+        }
+    }
+
+    /// Regression test: "Give all gateways the same nodes", to two that had them, after the cluster had been recreated.
+    #[test]
+    fn a_gateway_that_reaches_no_node_does_not_differ_by_the_ids_of_an_earlier_cluster() {
+        let cases =
+            [("a=old/1 b=old/2", Same), ("x=old/1 y=old/2", Unknown), ("b=2 a=1", OtherOrder), ("a=1 d=4", OtherNodes)];
+        for (remembered, expected) in cases {
+            let (blind, other) = (Lineup { reaches_node: Some(false), ..lineup(remembered) }, lineup("a=1 b=2"));
+            assert_eq!([blind.compare(&other), other.compare(&blind)], [expected; 2], "{remembered}");
         }
     }
 
