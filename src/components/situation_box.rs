@@ -46,7 +46,7 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         match gateways.headline(now) {
             Some(cause) if gateways.may_hide_failures() => cause,
             Some(cause) => after_bookings(now, &cause),
-            None => summary::title(&gateways.of_nodes(now), &|problem| clock.lasted(problem)),
+            None => summary::title(now, &|problem| clock.lasted(problem)),
         }
     });
     let remarks = operator.select(move |now| {
@@ -58,7 +58,7 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         if gateways.is_the_only_trouble(now) && gateways.is_certain() {
             return needed(now).unwrap_or_default();
         }
-        for_experts.unwrap_or(explanation)(&gateways.of_nodes(now))
+        for_experts.unwrap_or(explanation)(now)
     });
 
     let kind = operator.select(move |now| operator.gateways().severity(now));

@@ -237,8 +237,8 @@ texts! {
             Counted { one: t("Cette page ne voit pas la nouvelle passerelle {0}."), many: t("Cette page ne voit pas les nouvelles passerelles {0}.") },
             Counted { one: t("This page does not see the new gateway {0}."), many: t("This page does not see the new gateways {0}.") };
         reload_advice =
-            "Rechargez-la pour savoir si les réservations y aboutissent.",
-            "Reload it to see whether bookings succeed there.";
+            "Pour savoir si les réservations y aboutissent, ouvrez cette page dans un nouvel onglet.",
+            "To see whether bookings succeed there, open this page in a new tab.";
         troubled_elsewhere: Counted<1> =
             Counted { one: t("Un problème concerne {0}, absent de la liste de ce navigateur."), many: t("Des problèmes concernent {0}, absents de la liste de ce navigateur.") },
             Counted { one: t("A problem concerns {0}, which this browser’s list lacks."), many: t("Problems concern {0}, which this browser’s list lacks.") };
@@ -247,6 +247,9 @@ texts! {
             "To see what to do, complete the list in the settings.";
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is out of order");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was out of order");
+        /// Only this browser has missed it.
+        gateway_is_unusable: Template<1> = t("La passerelle {0} est inutilisable d’ici"), t("Gateway {0} cannot be used from here");
+        gateway_was_unusable: Template<1> = t("La passerelle {0} était inutilisable d’ici"), t("Gateway {0} could not be used from here");
 
         /// Value of these two: the node with the article that French requires.
         was_out: Template<1> = t("{0} était en maintenance"), t("{0} was out of service");

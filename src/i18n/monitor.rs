@@ -30,8 +30,8 @@ texts! {
         old_data = "données périmées", "outdated data";
         /// Values: the latency of the node, the faster node, and the latency of the latter.
         slower_than: Template<3> =
-            t("lent\u{a0}: {0}, contre {2} pour le {1}"),
-            t("slow: {0}, compared with {2} for {1}");
+            t("le {1} répond en {2}, celui-ci en {0}"),
+            t("{1} answers in {2}, this one in {0}");
 
         /// The states in plain words. Value: the duration.
         down_for: Template<1> = t("en panne depuis {0}"), t("down for {0}");

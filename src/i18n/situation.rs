@@ -91,8 +91,8 @@ texts! {
             Counted { one: t("La passerelle {0} est injoignable."), many: t("Les passerelles {0} sont injoignables.") },
             Counted { one: t("Gateway {0} cannot be reached."), many: t("Gateways {0} cannot be reached.") };
         gateway_advice =
-            "Vérifiez la machine, son certificat, et que --origin y nomme l’adresse de cette page.",
-            "Check the machine, its certificate, and that its --origin names the address of this page.";
+            "Vérifiez la machine de cette passerelle, le réseau, son certificat, et que --origin y nomme l’adresse de cette page.",
+            "Check the machine of that gateway, the network, its certificate, and that its --origin names the address of this page.";
         /// Several nodes. Value: their numbers or names.
         nodes: Template<1> = t("nœuds\u{a0}{0}"), t("nodes\u{a0}{0}");
         /// Placed before the last item of a list.

@@ -26,7 +26,7 @@ impl Severity {
         if status.has_unserved { otherwise.min(Self::Degraded) } else { otherwise }
     }
 
-    /// Like [`Self::of`], but without the travellers whom no node has served. A gateway may have turned those away itself.
+    /// Like [`Self::of`], but without the travellers whom no node has served. A full gateway may have turned those away itself.
     pub(crate) fn apart_from_unserved(status: &Status) -> Self {
         if matches!(status.sight, Sight::Offline { .. }) {
             return Self::Offline;
@@ -48,7 +48,7 @@ impl Severity {
             Contact::Returning => Self::Recovering,
             Contact::Unchecked => Self::Checking,
             Contact::Steady if node.is_learner => Self::Recovering,
-            Contact::Steady if status.are_bookings_in_doubt() && !status.has_unserved => Self::Checking,
+            Contact::Steady if status.are_bookings_in_doubt() && !status.may_have_unserved() => Self::Checking,
             Contact::Steady => Self::Ok,
         });
         let is_in_doubt =

@@ -148,7 +148,7 @@ pub fn reason_of_word(word: &str) -> String {
     }
 }
 
-/// Returns "slow: 300 ms, where node 2 takes 5 ms"; `None` for a node that keeps up with the others.
+/// Returns "node 2 answers in 5 ms, this one in 300 ms"; `None` for a node that keeps up with the others.
 pub fn slower_than(node: &NodeSnapshot) -> Option<String> {
     let slower = node.slower?;
     let (latency, other) = (duration(slower.latency), duration(slower.other));
@@ -368,7 +368,7 @@ mod tests {
         let slower = Some(SlowerThan { latency: ms(90), than: 2, other: ms(12) });
         let node = NodeSnapshot { slower, balancer: true, ..node_reporting(NodeState::Healthy, "{}") };
 
-        assert_eq!(english(|| slower_than(&node).unwrap()), "slow: 90 ms, compared with 12 ms for node 2");
+        assert_eq!(english(|| slower_than(&node).unwrap()), "node 2 answers in 12 ms, this one in 90 ms");
         assert_eq!(
             english(|| identity_words(&node).unwrap()),
             "several nodes have answered here, as behind a load balancer"

@@ -344,6 +344,7 @@ impl Ledger {
             is_success_outdated,
             lost_at,
             has_unserved: is_in_doubt && failures.is_none(),
+            has_turned_away: self.is_turning_away && self.serves_nobody(now),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
@@ -353,17 +354,19 @@ impl Ledger {
         }
     }
 
-    /// Those whom a stop turns away may be served at another gateway, so they count only while all are heard. Of those whom the gateway
-    /// turns away itself, it does not even know whether they are travellers, so they count only while nobody gets as far as the seats. An
-    /// uptime check may read the departures.
+    /// Those whom a stop turns away may be served at another gateway, so they count only while all are heard.
     fn review_doubts(&mut self, now: Timestamp) -> bool {
         let has_doubt = |doubt: &mut Doubt| doubt.review(&self.outcomes, self.succeeded_at, now);
         let in_stop =
             self.doubt_in_stop.as_mut().is_some_and(|doubt| has_doubt(doubt) || self.explained.leaves_doubt());
         let otherwise = has_doubt(&mut self.doubt) || self.streak.leaves_doubt_with(self.failing_gateways);
-        let served_at = self.outcomes.served_at(Errand::load(Read::Seats));
-        let serves_nobody = served_at.max(self.succeeded_at).is_none_or(|at| now.since(at) >= SERVED_AGAIN_WITHIN);
-        otherwise || (in_stop && !self.misses_gateway) || (self.is_turning_away && serves_nobody)
+        otherwise || (in_stop && !self.misses_gateway)
+    }
+
+    /// Returns whether nobody has lately got as far as the seats. An uptime check may read the departures.
+    fn serves_nobody(&self, now: Timestamp) -> bool {
+        let served_at = self.outcomes.served_at(Errand::load(Read::Seats)).max(self.succeeded_at);
+        served_at.is_none_or(|at| now.since(at) >= SERVED_AGAIN_WITHIN)
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {

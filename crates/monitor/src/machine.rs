@@ -202,6 +202,7 @@ impl Monitor {
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
         // Reports count until their nodes turn out to belong to another cluster, and then none may come that would correct them.
+        // That is no all-clear: see `Status::rules_out`.
         let unlisted = if diagnosis.is_outsider() { Finding::Absent } else { diagnosis.unlisted_members.finding() };
         self.tracks.unlisted_down.update(Key::UnlistedDown, unlisted, now);
 
@@ -273,6 +274,10 @@ impl Monitor {
         (self.tracks.experience.has_unserved || is_alarm_pending) && !self.has_just_booked()
     }
 
+    fn has_turned_away(&self) -> bool {
+        self.tracks.experience.has_turned_away && !self.has_just_booked()
+    }
+
     fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis, stop.disproved_at);
         let is_complete = !self.lookout.is_opening();
@@ -320,6 +325,7 @@ impl Monitor {
             is_stop_recorded: self.tracks.is_recorded(Key::Stopped),
             awaits_booking: self.awaits_booking(),
             has_unserved: self.has_unserved(),
+            has_turned_away: self.has_turned_away(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
             is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
@@ -355,7 +361,7 @@ impl Monitor {
         if obstacle.is_some() && self.lookout.sight == Sight::Clear {
             return Bookings::No;
         }
-        if self.awaits_booking() || self.has_unserved() {
+        if self.awaits_booking() || self.has_unserved() || self.has_turned_away() {
             return Bookings::Unknown;
         }
 

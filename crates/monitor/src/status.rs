@@ -197,6 +197,8 @@ pub struct Status {
     pub(crate) awaits_booking: bool,
     /// See [`crate::Experience::has_unserved`].
     pub has_unserved: bool,
+    /// See [`crate::Experience::has_turned_away`].
+    pub has_turned_away: bool,
     /// A booking has succeeded since the observer last was blind.
     pub(crate) has_booked: bool,
     /// One has succeeded since bookings last began to fail.
@@ -269,6 +271,7 @@ impl Status {
             Subject::Node(node) => self.nodes.get(node).is_none_or(|node| node.undecided.contains(&key)),
             // What answers in place of the nodes does not show that they are back.
             Subject::Cluster if key == Key::Stopped && self.is_intercepted => self.bookings != Bookings::Yes,
+            Subject::Cluster if key == Key::UnlistedDown && self.is_outsider => true,
             Subject::Cluster => self.undecided.contains(&key),
             // A cut may last behind the graver problem of one of its ends.
             Subject::Link(one, other) => {
@@ -315,7 +318,12 @@ impl Status {
 
     /// Returns whether bookings cannot be confirmed although the nodes report their majority, or because travellers go unserved.
     pub fn are_bookings_in_doubt(&self) -> bool {
-        self.bookings == Bookings::Unknown && (self.reports_quorum || self.has_unserved)
+        self.bookings == Bookings::Unknown && (self.reports_quorum || self.may_have_unserved())
+    }
+
+    /// Returns whether the last travellers may have had nothing, at the nodes or at a gateway.
+    pub const fn may_have_unserved(&self) -> bool {
+        self.has_unserved || self.has_turned_away
     }
 
     /// Returns whether every node has been checked.

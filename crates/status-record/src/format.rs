@@ -47,6 +47,9 @@ pub struct Page {
     /// No node has served the last travellers. Earlier versions do not say.
     #[serde(default)]
     pub has_unserved: bool,
+    /// It is full or refuses pages, and no gateway that it hears serves anybody. Earlier versions do not say.
+    #[serde(default)]
+    pub has_turned_away: bool,
     /// What travellers need. Earlier versions do not say.
     #[serde(default)]
     pub relied_on: monitor::ReliedOn,
@@ -106,7 +109,7 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// Of the problem of a node: travellers may have gone unserved meanwhile. Earlier versions do not say.
+    /// Travellers may have gone unserved meanwhile. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub doubted: bool,
     /// Of a stop, failing bookings or a lost gateway: when bookings have succeeded and failed. Earlier versions do not say.

@@ -32,6 +32,8 @@ pub struct History {
     pub stand_ins: Vec<Reliance>,
     /// A gateway that answers says that no node has served the last travellers.
     pub has_unserved: bool,
+    /// One says that it turns visitors away itself, and that nobody is served.
+    pub has_turned_away: bool,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -114,6 +116,7 @@ impl History {
             relied_on,
             stand_ins,
             has_unserved: replicas.iter().any(|replica| replica.has_unserved()),
+            has_turned_away: replicas.iter().any(|replica| replica.has_turned_away()),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),

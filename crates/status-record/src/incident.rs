@@ -227,7 +227,7 @@ pub enum Impact {
     NoStopSeen,
     /// A gateway has seen a booking succeed.
     Continued,
-    /// Of the problem of a node: travellers may have gone unserved in it, whatever has succeeded before or after.
+    /// Travellers may have gone unserved in it, whatever has succeeded before or after.
     Doubted,
 }
 

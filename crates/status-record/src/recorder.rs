@@ -403,8 +403,8 @@ impl Open {
         self.in_doubt_since =
             moment.status.are_bookings_in_doubt().then(|| self.in_doubt_since.unwrap_or(moment.now_ms));
         let has_long_doubted = self.in_doubt_since.is_some_and(|since| since + FINDS_ALL_WITHIN_MS <= moment.now_ms);
-        let may_have_unserved = moment.status.has_unserved || has_long_doubted;
-        if known.kind.is_of_node() && !known.is_refuted && may_have_unserved {
+        let may_have_unserved = moment.status.may_have_unserved() || has_long_doubted;
+        if !known.kind.is_of_bookings() && !known.is_refuted && may_have_unserved {
             known.impact = Impact::Doubted;
         }
         if known.impact == Impact::Doubted {

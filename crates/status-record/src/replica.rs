@@ -180,6 +180,11 @@ impl Replica {
         self.page.has_unserved && !self.is_lost()
     }
 
+    /// Returns whether it answers, and says that it turns visitors away while nobody is served.
+    pub(crate) fn has_turned_away(&self) -> bool {
+        self.page.has_turned_away && !self.is_lost()
+    }
+
     /// Returns the groups of machines that its travellers rely on.
     pub(crate) fn relied_on(&self, machines: &Machines<'_>) -> impl Iterator<Item = Vec<String>> {
         let nodes = self.nodes(machines);

@@ -180,6 +180,8 @@ const fn problem(key: Key, fault: Fault, since: u64) -> Problem {
 }
 
 const DOWN: Problem = problem(Key::Absent(1), Fault::Down(None), 20);
+const CUT: Problem = problem(Key::Link(0, 1), Fault::LinkCut { is_one_way: false }, 20);
+const UNLISTED: Problem = problem(Key::UnlistedDown, Fault::UnlistedDown { count: 1 }, 20);
 const STOPPED: Problem = problem(Key::Stopped, Fault::Stopped, 20);
 const FAILING: Problem =
     problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20, at: FailsAt::Booking }, 20);
@@ -286,13 +288,17 @@ fn bookings_have_continued_only_if_one_was_made_while_the_problem_of_a_node_last
 /// Regression test: "bookings continued" stood beside 41 s in which a full gateway had turned everybody away.
 #[test]
 fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_time() {
-    let mut gateway = Gateway::new();
-    gateway.at(21, &[DOWN], 0);
-    for (at, has_unserved) in [(24, false), (30, true), (40, false)] {
-        (gateway.booked, gateway.status.has_unserved) = (Some(at - 2), has_unserved);
-        gateway.at(at, &[DOWN], 0);
+    for (problem, is_by_gateway) in [(DOWN, false), (DOWN, true), (CUT, false), (UNLISTED, false)] {
+        let mut gateway = Gateway::new();
+        gateway.at(21, &[problem], 0);
+        for (at, is_in_doubt) in [(24, false), (30, true), (40, false)] {
+            gateway.booked = Some(at - 2);
+            gateway.status.has_unserved = is_in_doubt && !is_by_gateway;
+            gateway.status.has_turned_away = is_in_doubt && is_by_gateway;
+            gateway.at(at, &[problem], 0);
+        }
+        assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Doubted, "{problem:?}");
     }
-    assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Doubted);
 }
 
 /// Regression test: "bookings continued" stood beside 35 s without a majority, which an older node had kept from being found.

@@ -1,7 +1,5 @@
 //! What the gateways add to the situation of the nodes.
 
-use std::borrow::Cow;
-
 use monitor::Status;
 
 use super::{enumerate, gateways_lost, hosts, machine_name};
@@ -89,22 +87,9 @@ impl GatewayTrouble {
         Some(maintenance().troubled_elsewhere.of(self.troubled_elsewhere.len()).fill([&names]))
     }
 
-    /// Returns the `status` to describe the nodes by. If a gateway turns travellers away, its line says why none is served.
-    pub fn of_nodes<'a>(&self, status: &'a Status) -> Cow<'a, Status> {
-        let mut status = Cow::Borrowed(status);
-        if status.has_unserved && self.turns_away() {
-            status.to_mut().has_unserved = false;
-        }
-        status
-    }
-
-    fn turns_away(&self) -> bool {
-        !self.full.is_empty() || !self.refusing.is_empty()
-    }
-
     /// Returns whether travellers may fail at a gateway without this page hearing of it.
     pub fn may_hide_failures(&self) -> bool {
-        self.lacks_record() || self.turns_away()
+        self.lacks_record() || !self.full.is_empty() || !self.refusing.is_empty()
     }
 
     fn lacks_record(&self) -> bool {
@@ -122,8 +107,7 @@ impl GatewayTrouble {
         let refuses_pages = !self.refusing.is_empty() && status.nodes.iter().all(|node| node.maintenance.is_none());
         let hides_nodes =
             !self.full.is_empty() && status.is_intercepted && status.problems.is_empty() && !status.stops_recur;
-        let turns_away = refuses_pages || !self.full.is_empty();
-        let of_nodes = if turns_away { Severity::apart_from_unserved(status) } else { Severity::of(status) };
+        let of_nodes = if self.full.is_empty() { Severity::of(status) } else { Severity::apart_from_unserved(status) };
         (self.is_certain() || refuses_pages) && (of_nodes == Severity::Ok || hides_nodes)
     }
 
@@ -212,7 +196,8 @@ mod tests {
         assert_eq!(
             [blocked, omitted].map(|trouble| lines(&trouble, &well(3))),
             [
-                "This page does not see the new gateway b. Reload it to see whether bookings succeed there.",
+                "This page does not see the new gateway b. \
+                 To see whether bookings succeed there, open this page in a new tab.",
                 "A problem concerns /node/2, which this browser’s list lacks. \
                  To see what to do, complete the list in the settings."
             ]
@@ -246,7 +231,9 @@ mod tests {
     }
 
     #[test]
-    fn a_gateway_that_turns_travellers_away_explains_that_no_node_has_served_them_but_a_lost_one_does_not() {
+    fn refused_pages_explain_the_doubt_that_they_cause_and_only_a_full_gateway_that_no_node_has_served_travellers() {
+        let turned_away =
+            changed(well(3), |status| (status.bookings, status.has_turned_away) = (Bookings::Unknown, true));
         let unserved = changed(well(3), |status| (status.bookings, status.has_unserved) = (Bookings::Unknown, true));
         let b = || vec!["https://b".to_owned()];
         let troubles = [
@@ -254,20 +241,17 @@ mod tests {
             GatewayTrouble { full: b(), ..GatewayTrouble::default() },
             GatewayTrouble { lost: b(), ..GatewayTrouble::default() },
         ];
-        assert_eq!(troubles.map(|trouble| trouble.is_the_only_trouble(&unserved)), [true, true, false]);
+        assert!(troubles[0].is_the_only_trouble(&turned_away));
+        assert_eq!(troubles.map(|trouble| trouble.is_the_only_trouble(&unserved)), [false, true, false]);
     }
 
     #[test]
-    fn refused_pages_have_their_line_beside_a_dead_node_and_it_replaces_the_general_doubt() {
+    fn refused_pages_have_their_line_beside_a_dead_node_and_nothing_else_is_said_about_travellers() {
         let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
         let status =
-            changed(with_dead(3, &[2]), |status| (status.bookings, status.has_unserved) = (Bookings::Unknown, true));
+            changed(with_dead(3, &[2]), |status| (status.bookings, status.has_turned_away) = (Bookings::Unknown, true));
         assert_eq!(lines(&trouble, &status), lines(&trouble, &well(3)));
-        assert_eq!(
-            english(|| explanation(&trouble.of_nodes(&status))),
-            "Bookings cannot be confirmed. Do not stop nodes 0 and 1."
-        );
-        assert!(GatewayTrouble::default().of_nodes(&status).has_unserved);
+        assert_eq!(english(|| explanation(&status)), "Bookings cannot be confirmed. Do not stop nodes 0 and 1.");
     }
 
     #[test]

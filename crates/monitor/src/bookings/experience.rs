@@ -23,6 +23,8 @@ pub struct Experience {
     pub lost_at: Option<Timestamp>,
     /// No node has served the last travellers, but that is not enough for `failures`.
     pub has_unserved: bool,
+    /// A gateway is full or refuses pages, and nobody is served. It does not know whether those visitors are travellers.
+    pub has_turned_away: bool,
     /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,

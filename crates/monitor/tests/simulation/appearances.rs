@@ -483,7 +483,7 @@ fn a_lost_node_that_the_gateways_hear_to_be_reached_elsewhere_is_unreachable_and
 
 /// Regression test: "1 member that is not in the list is down" stayed, by the first report of a node of another cluster.
 #[test]
-fn the_missing_members_of_another_cluster_are_no_problem() {
+fn the_missing_members_of_another_cluster_are_no_problem_and_get_no_all_clear() {
     let mut observer = Observer::start();
     let strangers = vec![Member { id: "d".into(), is_up: Some(false) }];
     observer.nodes[0].failure = REFUSED;
@@ -493,5 +493,5 @@ fn the_missing_members_of_another_cluster_are_no_problem() {
 
     observer.nodes[1..].iter_mut().for_each(|node| node.is_foreign = true);
     observer.pass(15);
-    assert_eq!(observer.status().problem(Key::UnlistedDown), None);
+    assert!(observer.status().problem(Key::UnlistedDown).is_none() && !observer.status().rules_out(Key::UnlistedDown));
 }

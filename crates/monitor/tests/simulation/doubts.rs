@@ -72,6 +72,7 @@ fn those_whom_the_gateway_turns_away_itself_leave_a_doubt_only_while_nobody_gets
 
     for (at, is_turning_away, is_in_doubt) in [(15, true, false), (16, true, true), (17, false, false)] {
         ledger.note_turning_away(is_turning_away);
-        assert_eq!(ledger.review(second(at)).has_unserved, is_in_doubt, "second {at}");
+        let experience = ledger.review(second(at));
+        assert_eq!((experience.has_turned_away, experience.has_unserved), (is_in_doubt, false), "second {at}");
     }
 }

@@ -313,6 +313,7 @@ impl Gateway {
             relied_on: self.status().needs.groups.clone(),
             stand_ins: self.status().needs.stand_ins.clone(),
             has_unserved: self.status().has_unserved,
+            has_turned_away: self.status().has_turned_away,
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

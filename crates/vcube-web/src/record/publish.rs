@@ -7,6 +7,7 @@ use axum::http::StatusCode;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH, VARY};
 use axum::http::request::Parts;
 use axum::response::{IntoResponse as _, Response};
+use monitor::Status;
 use serde_json::json;
 use status_record::{CLOCK_HEADER, Page};
 
@@ -51,7 +52,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
     let observer = locked(observer);
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
-    let (bookings, has_unserved) = (observer.status().bookings.as_str().to_owned(), observer.status().has_unserved);
+    let Status { bookings, has_unserved, has_turned_away, .. } = *observer.status();
     let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 
@@ -69,8 +70,9 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
     let page = Page {
         process,
         ids,
-        bookings,
+        bookings: bookings.as_str().to_owned(),
         has_unserved,
+        has_turned_away,
         reaches_node,
         is_full: turned_away.is_full,
         refuses_pages: turned_away.refuses_pages,

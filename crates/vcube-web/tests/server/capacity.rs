@@ -73,7 +73,7 @@ async fn one_address_is_refused_before_it_has_every_place_and_the_log_names_it()
     let record = gateway.ask("GET /status.json", &[]).await;
     assert_eq!((record.status.as_u16(), record.text.contains(r#""isFull":true"#)), (200, true));
     let doubts =
-        async || gateway.ask("GET /status.json", &[]).await.text.contains(r#""hasUnserved":true"#).then_some(());
+        async || gateway.ask("GET /status.json", &[]).await.text.contains(r#""hasTurnedAway":true"#).then_some(());
     eventually("a doubt about bookings", doubts).await;
     assert_eq!(gateway.ask("GET /status.json?before=1", &[]).await.status, 503);
     // Only Linux has further loopback addresses.

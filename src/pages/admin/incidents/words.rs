@@ -54,6 +54,10 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
         }
         _ => names(incident, urls),
     };
+    if incident.kind == Kind::Gateway && incident.source == Source::Browser {
+        let text = maintenance();
+        return if incident.is_open() { text.gateway_is_unusable } else { text.gateway_was_unusable }.fill([&nodes]);
+    }
     match incident.failing() {
         Some(failing) if incident.is_open() => what_fails(failing).one.sentence([&nodes]),
         Some(failing) => what_failed(failing, &nodes),
@@ -226,6 +230,10 @@ mod tests {
         let cases = [
             (of_gateways(Kind::Gateway, &["https://b.example"]), "Gateway b.example was out of order"),
             (open(of_gateways(Kind::Gateway, &["https://b.example"])), "Gateway b.example is out of order"),
+            (
+                incident(Kind::Gateway, &["https://b.example"], 0, Some(1)),
+                "Gateway b.example could not be used from here",
+            ),
             (of_gateways(Kind::Down, &[]), "A former node was down"),
             (of_gateways(Kind::Down, &["/node/1"]), "Node Lyon was down"),
             (open(checks.clone()), "Node 0 fails health checks"),
