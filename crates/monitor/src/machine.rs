@@ -201,10 +201,12 @@ impl Monitor {
         self.maintenances.review(&self.evidence, now);
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
-        // Reports count until their nodes turn out to belong to another cluster, and then none may come that would correct them.
-        // That is no all-clear: see `Status::rules_out`.
-        let unlisted = if diagnosis.is_outsider() { Finding::Absent } else { diagnosis.unlisted_members.finding() };
-        self.tracks.unlisted_down.update(Key::UnlistedDown, unlisted, now);
+        if diagnosis.is_outsider() {
+            // The reports that it rests on may have been those of the other cluster.
+            self.tracks.unlisted_down = Track::default();
+        } else {
+            self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
+        }
 
         let judgement = self.stop(&diagnosis).judge();
         let stop = judgement.finding;

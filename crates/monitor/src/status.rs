@@ -271,7 +271,6 @@ impl Status {
             Subject::Node(node) => self.nodes.get(node).is_none_or(|node| node.undecided.contains(&key)),
             // What answers in place of the nodes does not show that they are back.
             Subject::Cluster if key == Key::Stopped && self.is_intercepted => self.bookings != Bookings::Yes,
-            Subject::Cluster if key == Key::UnlistedDown && self.is_outsider => true,
             Subject::Cluster => self.undecided.contains(&key),
             // A cut may last behind the graver problem of one of its ends.
             Subject::Link(one, other) => {

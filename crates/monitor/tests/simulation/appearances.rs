@@ -493,5 +493,7 @@ fn the_missing_members_of_another_cluster_are_no_problem_and_get_no_all_clear() 
 
     observer.nodes[1..].iter_mut().for_each(|node| node.is_foreign = true);
     observer.pass(15);
-    assert!(observer.status().problem(Key::UnlistedDown).is_none() && !observer.status().rules_out(Key::UnlistedDown));
+    assert!(observer.status().problem(Key::UnlistedDown).is_none());
+    observer.nodes[1..].iter_mut().for_each(|node| (node.is_foreign, node.reply) = (false, Reply::Silent));
+    assert_eq!(observer.checks_until(|status, _| status.rules_out(Key::UnlistedDown)), None);
 }
