@@ -112,19 +112,18 @@ impl Lineup {
     /// Compares the nodes position by position.
     pub fn compare(&self, other: &Self) -> Agreement {
         let count = self.ranks.len();
-        let (mut own_ids, other_ids) = (self.known_ids(), other.known_ids());
-        // A gateway that reaches no node may remember a cluster that has been recreated since.
-        let is_any_blind = self.reaches_node == Some(false) || other.reaches_node == Some(false);
-        if is_any_blind && own_ids.iter().all(|own| other_ids.iter().all(|other| own.1 != other.1)) {
-            own_ids.clear();
+        let has_same_addresses = self.addresses == other.addresses;
+        // A gateway that reaches no node may remember what was at these addresses before the cluster was recreated.
+        if has_same_addresses && (self.reaches_node == Some(false) || other.reaches_node == Some(false)) {
+            return if self.ranks == other.ranks { Agreement::Same } else { Agreement::OtherOrder };
         }
 
+        let (own_ids, other_ids) = (self.known_ids(), other.known_ids());
         let all: BTreeSet<_> = own_ids.iter().chain(&other_ids).map(|(_, id)| id).collect();
         // For each id here and each id there: whether they are equal, and whether their positions are.
         let pairs =
             || own_ids.iter().flat_map(|own| other_ids.iter().map(move |other| (own.1 == other.1, own.0 == other.0)));
         let have_no_ids = self.ids.iter().chain(&other.ids).all(Option::is_none);
-        let has_same_addresses = self.addresses == other.addresses;
         if other.ranks.len() != count || all.len() > count {
             Agreement::OtherNodes
         } else if pairs().filter(|pair| *pair == (true, true)).count() == count {
@@ -236,9 +235,14 @@ mod tests {
 
     /// Regression test: "Give all gateways the same nodes", to two that had them, after the cluster had been recreated.
     #[test]
-    fn a_gateway_that_reaches_no_node_does_not_differ_by_the_ids_of_an_earlier_cluster() {
-        let cases =
-            [("a=old/1 b=old/2", Same), ("x=old/1 y=old/2", Unknown), ("b=2 a=1", OtherOrder), ("a=1 d=4", OtherNodes)];
+    fn a_gateway_that_reaches_no_node_does_not_differ_by_the_ids_that_it_remembers_at_the_same_addresses() {
+        let cases = [
+            ("a=old/1 b=old/2", Same),
+            ("a=2 b=1", Same),
+            ("x=test/1 y=test/2", OtherNodes),
+            ("b=2 a=1", OtherOrder),
+            ("a=1 d=4", OtherNodes),
+        ];
         for (remembered, expected) in cases {
             let (blind, other) = (Lineup { reaches_node: Some(false), ..lineup(remembered) }, lineup("a=1 b=2"));
             assert_eq!([blind.compare(&other), other.compare(&blind)], [expected; 2], "{remembered}");
