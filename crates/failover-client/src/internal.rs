@@ -7,7 +7,8 @@ pub mod address {
 
 pub mod answer {
     pub use crate::compat::internal::answer::*;
-    pub use crate::vcube::answer::{INTERCEPTED, ORIGIN_NOT_ALLOWED, about_field, json};
+    pub use crate::vcube::answer::json;
+    pub use crate::vcube::refusal::{INTERCEPTED, ORIGIN_NOT_ALLOWED, about_field};
 }
 
 #[cfg(feature = "browser")]

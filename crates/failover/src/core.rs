@@ -118,7 +118,7 @@ impl Failover {
         self.notice_late_wakeup(now);
 
         match event {
-            Event::Submit { call, spec } => self.submit(self.new_call(call, spec, now), now),
+            Event::Submit { call, spec } => self.submit_new(call, spec, None, &[], now),
             Event::Cancel { call } => self.cancel(call, now),
             Event::AttemptEnded { attempt, reply } => self.attempt_ended(attempt, &reply, now),
             Event::ProbeEnded { probe, reply, report } => self.probe_ended(probe, &reply, report, now),
@@ -142,7 +142,7 @@ impl Failover {
         self.submit_avoiding(call, spec, Some(timeout), &[], now);
     }
 
-    /// Submits a call that treats all `avoided` nodes like [`CallSpec::avoid`].
+    /// Submits a call that treats the `avoided` nodes like the one in [`CallSpec::avoid`].
     #[doc(hidden)]
     pub fn submit_avoiding(
         &mut self,
@@ -153,11 +153,20 @@ impl Failover {
         now: Timestamp,
     ) {
         self.notice_late_wakeup(now);
+        self.submit_new(call, spec, timeout, avoided, now);
+        self.finish_event(now);
+    }
 
+    fn submit_new(
+        &mut self,
+        call: CallId,
+        spec: CallSpec,
+        timeout: Option<Duration>,
+        avoided: &[NodeId],
+        now: Timestamp,
+    ) {
         let call = self.new_call(call, CallSpec { deadline: timeout.or(spec.deadline), ..spec }, now);
         self.submit(call.with_min_attempt_timeout(timeout.unwrap_or_default()).avoiding(avoided), now);
-
-        self.finish_event(now);
     }
 
     /// Returns the next action, in order, or `None` when there is none left.

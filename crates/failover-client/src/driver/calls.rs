@@ -112,7 +112,9 @@ impl Driver {
     /// Registers a new call and hands it to the core, which decides where and when its attempts start.
     fn submit(&self, call: CallId, pending: PendingCall) {
         let spec = self.call_spec(&pending.request, &pending.caller);
-        let (timeout, avoided) = (pending.request.timeout, pending.request.avoid.clone());
+        let timeout = pending.request.timeout;
+        // The spec has room for the first one.
+        let also_avoided: Vec<_> = pending.request.avoid.iter().skip(1).copied().collect();
 
         if !pending.request.is_read {
             self.0.coalescer.borrow_mut().invalidate();
@@ -124,7 +126,7 @@ impl Driver {
         self.update_trial_reads(&pending, None, &[]);
         self.0.calls.borrow_mut().insert(call, pending);
 
-        self.command(|core, now| core.submit_avoiding(call, spec, timeout, &avoided, now));
+        self.command(|core, now| core.submit_avoiding(call, spec, timeout, &also_avoided, now));
     }
 
     fn add_waiter(&self, call: CallId, waiter: Waiter) {

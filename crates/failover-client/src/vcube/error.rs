@@ -4,11 +4,11 @@
 use std::fmt;
 use std::sync::Arc;
 
+use super::answer;
 use super::decode::DecodeError;
-use super::{answer, body};
 use crate::http::Request;
 use crate::{Error, ErrorKind};
-use failover::{Author, CallFailure, Duration, Unsendable};
+use failover::{CallFailure, Duration, Unsendable};
 
 /// Why a call returned no result.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -114,14 +114,14 @@ fn from_final_response(error: &Error) -> ApiError {
     let Some(response) = error.response() else { return ApiError::Cancelled };
 
     // A 500 with a code of the contract is the node's own account of what happened.
-    let is_unexplained = response.status() == 500 && answer::author(&body(response)) != Author::Node;
+    let is_unexplained = response.status() == 500 && !answer::has_contract_code(response);
     let is_outcome_unknown = is_unexplained && error.may_have_applied() && !error.0.is_repeatable;
 
     match error.kind() {
         ErrorKind::InvalidBody => ApiError::not_json(response.path()),
         ErrorKind::TooLarge => ApiError::too_long(response.path()),
         _ if is_outcome_unknown => ApiError::OutcomeUnknown { node: Some(response.node().into()) },
-        _ => answer::refusal(response).unwrap_or(ApiError::Server { status: response.status() }),
+        _ => super::refusal(response).unwrap_or(ApiError::Server { status: response.status() }),
     }
 }
 

@@ -1,12 +1,14 @@
 //! The contract of VCube-Raft, as a [`Protocol`]: its error codes and health reports (`answer`), its log indexes, its
-//! sessions (`session`), and JSON that is read with tolerance (`body`, `decode`, `lenient`).
+//! errors (`refusal`), its sessions (`session`, `interception`), and JSON that is read with tolerance (`body`, `decode`, `lenient`).
 
 pub(crate) mod answer;
 mod body;
 pub(crate) mod decode;
 pub(crate) mod error;
+mod interception;
 pub(crate) mod lenient;
 pub(crate) mod long_list;
+pub(crate) mod refusal;
 pub(crate) mod session;
 
 use std::rc::Rc;
@@ -14,8 +16,9 @@ use std::sync::Arc;
 
 use futures_util::future::LocalBoxFuture;
 
-pub use answer::{refusal, stands_in_for_node};
+pub use answer::stands_in_for_node;
 pub use body::{Body, body, is_json, is_no_page};
+pub use refusal::refusal;
 
 use crate::call::{Access, CallRequest};
 use crate::driver::Caller;

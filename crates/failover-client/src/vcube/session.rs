@@ -8,21 +8,16 @@
 //! contract, such a refusal ends the session only if the user is refused even what that user may always read
 //! (`Builder::session_check`).
 //!
-//! A firewall, or a proxy whose key has changed, answers with the same statuses and often in JSON. It gives itself away by
-//! refusing the node's health check too. Such a refusal says nothing about the user, and the request goes to another node.
-//!
 //! Many frameworks also require credentials for everything, so a public read that is refused is repeated with them.
 
-use failover::{Author, NodeId};
+use failover::NodeId;
 
-use super::{answer, body};
+use super::answer::has_contract_code;
+use super::interception::Calls;
 use crate::call::{Access, CallRequest};
 use crate::driver::Caller;
 use crate::http::Response;
 use crate::{Client, Error};
-
-/// If this many nodes refuse a request, the same firewall stands in front of all.
-const MOST_ASKED: usize = 5;
 
 /// Makes a call, and further ones for as long as a refusal is in doubt.
 pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Caller) -> Result<Response, Error> {
@@ -32,14 +27,15 @@ pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Cal
         request.access = Access::Authenticated;
     }
 
-    let mut response = send_until_conclusive(client, &mut request, caller, may_add_token).await?;
+    let mut calls = Calls::new(client, caller, request.timeout);
+    let mut response = send_until_conclusive(client, &mut calls, &mut request, may_add_token).await?;
     if request.access != Access::Authenticated || response.call.is_intercepted {
         return Ok(response);
     }
 
     let may_be_confused = response.status == 403 || (response.status == 401 && !request.is_read);
     if may_be_confused && !has_contract_code(&response) {
-        match has_session_ended(client, &request, caller, &response).await {
+        match has_session_ended(client, &mut calls, &request, caller, &response).await {
             Some(true) => response.status = 401,
             Some(false) => response.status = 403,
             None => {}
@@ -60,53 +56,35 @@ pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Cal
 /// confirmation. Each node whose requests are intercepted adds one. Afterwards `request` is the one that was sent last.
 async fn send_until_conclusive(
     client: &Client,
+    calls: &mut Calls<'_>,
     request: &mut CallRequest,
-    caller: &Caller,
     may_add_token: bool,
 ) -> Result<Response, Error> {
-    let started_at = client.now();
-    let total_timeout = request.timeout;
-    let mut shut = request.avoid.clone();
-    let mut unconfirmed: Option<Response> = None;
-    let mut may_have_applied = false;
-
-    loop {
-        request.timeout = total_timeout.map(|timeout| timeout.saturating_sub(client.now().since(started_at)));
-        let mut response = match client.0.driver.send(request.clone(), caller.clone()).await {
-            Ok(response) => response,
-            Err(mut error) => {
-                error.0.may_have_applied |= may_have_applied;
-                return Err(error);
-            }
-        };
-        may_have_applied |= response.call.may_have_applied;
-
-        if let Some(node) = intercepted_node(client, request, &response).await {
-            let most_asked = client.0.driver.read(|core, _| core.len()).min(MOST_ASKED);
-            if !request.avoid.contains(&node) && request.avoid.len() + 1 < most_asked {
-                shut.push(node);
-                request.avoid.push(node);
-                continue;
-            }
-            // If no other node can be asked, the word of the first one stands.
-            (response.status, response.call.is_intercepted) = (403, true);
-            response = unconfirmed.clone().unwrap_or(response);
-        }
-        response.call.may_have_applied = may_have_applied;
-
-        if response.call.is_intercepted {
-            return Ok(response);
-        } else if unconfirmed.is_none() && needs_confirmation(client, request, &response) {
-            request.avoid.extend(response.node_id());
-            unconfirmed = Some(response);
-        } else if may_add_token && request.access == Access::Public && is_auth_error(response.status) {
-            request.access = Access::Authenticated;
-            request.avoid.clone_from(&shut);
-            unconfirmed = None;
-        } else {
-            return Ok(response);
-        }
+    let response = send_confirmed(client, calls, request).await?;
+    let needs_token = request.access == Access::Public && is_auth_error(response.status);
+    if !may_add_token || !needs_token || response.call.is_intercepted {
+        return Ok(response);
     }
+
+    request.access = Access::Authenticated;
+    send_confirmed(client, calls, request).await
+}
+
+/// Sends `request`, and once more to another node if its refusal is doubtful.
+async fn send_confirmed(client: &Client, calls: &mut Calls<'_>, request: &CallRequest) -> Result<Response, Error> {
+    let mut first = calls.send(request, None).await?;
+    if first.call.is_intercepted || !needs_confirmation(client, request, &first) {
+        return Ok(first);
+    }
+
+    let second = calls.send(request, first.node_id()).await?;
+    if !second.call.is_intercepted {
+        return Ok(second);
+    }
+
+    // If no other node can be asked, the word of the first one stands.
+    first.call.may_have_applied = second.call.may_have_applied;
+    Ok(first)
 }
 
 /// Returns whether another node has to confirm a 401, or a refusal that may come from what stands in front of this node
@@ -136,46 +114,23 @@ fn needs_confirmation(client: &Client, request: &CallRequest, response: &Respons
     is_auth_error(response.status) && !super::is_json(response) && node_count > 1 && !request.is_rate_limited
 }
 
-/// Returns the node of a `refusal` if its health check is now refused with the same status, although that needs no credentials.
-async fn intercepted_node(client: &Client, refused: &CallRequest, refusal: &Response) -> Option<NodeId> {
-    let is_health_public = client.features().is_some();
-    if !is_auth_error(refusal.status) || has_contract_code(refusal) || !is_health_public {
-        return None;
-    }
-
-    let check = CallRequest {
-        access: Access::Anonymous,
-        ..CallRequest::new("GET", &refused.protocol.health_path, refused.protocol.clone())
-    };
-    let response = client.0.driver.send_to_url(refusal.call.node_url.clone()?, &check, &None).await.ok()?;
-    refusal.node_id().filter(|_| response.status == refusal.status)
-}
-
-/// Returns whether an error response has a code of the contract, which shows that the node itself has written it.
-fn has_contract_code(response: &Response) -> bool {
-    answer::author(&body(response)) == Author::Node
-}
-
 /// Requests what the user may always read, and returns whether that is refused as well; `None` if there is no telling.
 async fn has_session_ended(
     client: &Client,
+    calls: &mut Calls<'_>,
     refused: &CallRequest,
     caller: &Caller,
     refusal: &Response,
 ) -> Option<bool> {
     let path_for = client.0.session_check?;
     let path = path_for(caller.as_ref()?);
-    let read = CallRequest {
-        avoid: refused.avoid.iter().copied().chain(refusal.node_id()).collect(),
-        validate: Some(super::is_json),
-        timeout: refused.timeout,
-        ..CallRequest::new("GET", &path, refused.protocol.clone())
-    };
+    let read =
+        CallRequest { validate: Some(super::is_json), ..CallRequest::new("GET", &path, refused.protocol.clone()) };
 
-    let response = client.0.driver.send(read, caller.clone()).await.ok()?;
+    let response = calls.send(&read, refusal.node_id()).await.ok()?;
     if response.is_success() {
         Some(false)
-    } else if is_auth_error(response.status) && intercepted_node(client, refused, &response).await.is_none() {
+    } else if is_auth_error(response.status) && !response.call.is_intercepted {
         Some(true)
     } else {
         None

@@ -1,6 +1,7 @@
 //! Tests calls to nodes whose framework requires credentials for everything, and answers 403 where the contract has 401.
 
 use std::rc::Rc;
+use std::time::Duration;
 
 use failover_client::failover::NodeUrl;
 use failover_client::http::Request;
@@ -135,4 +136,16 @@ fn a_session_that_the_only_open_node_refuses_has_ended() {
         stage.script(open, healthy(|_| json(401, r#"{"error":"unauthorized"}"#)));
         assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })), "{open}");
     }
+}
+
+#[test]
+fn a_health_check_that_hangs_after_a_refusal_does_not_prolong_a_call_beyond_its_timeout() {
+    let mut stage = behind_barriers(&[], 403, FORBIDDEN);
+    let answer =
+        |request: &Request| if request.url().ends_with("/health") { Reaction::Hang } else { json(403, FORBIDDEN) };
+    (0..3).for_each(|node| stage.script(node, Rc::new(answer)));
+
+    let (timeout, started_at) = (Duration::from_millis(300), stage.api.now());
+    assert!(read(&mut stage, |read| read.timeout(Duration::from_millis(300))).is_err());
+    assert!(stage.api.now().since(started_at) <= timeout, "{:?}", stage.api.now().since(started_at));
 }

@@ -222,7 +222,7 @@ impl Call {
     }
 
     pub fn avoiding(mut self, nodes: &[NodeId]) -> Self {
-        self.tried.extend(nodes.iter().filter(|node| Some(**node) != self.spec.avoid));
+        self.tried.extend(nodes);
         self
     }
 
