@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use openraft::error::{CheckIsLeaderError, ClientWriteError, Fatal, RaftError};
-use openraft::{BasicNode, Config, SnapshotPolicy};
+use openraft::{BasicNode, Config, SnapshotPolicy, StorageHelper};
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
@@ -303,13 +303,15 @@ async fn start(
     let config = config.validate()?;
     let meters = Arc::new(Meters::default());
     let counters = disk.count_start().await?;
-    let log = LogStore::new(disk.clone(), meters.clone()).await?;
+    let mut log = LogStore::new(disk.clone(), meters.clone()).await?;
     let commit_index = log.commit_index();
-    let machine = Machine::new(disk.clone(), meters.clone()).await?;
+    let mut machine = Machine::new(disk.clone(), meters.clone()).await?;
     let state = machine.shared();
-    let addresses = Addresses { public: options.peers.clone(), private: options.private_urls.clone() };
+    let mut addresses = Addresses { public: options.peers.clone(), private: options.private_urls.clone() };
+    let stored = StorageHelper::new(&mut log, &mut machine).get_membership().await.map_err(Fatal::from)?;
+    addresses.add_members_left_out(stored.effective().membership());
 
-    let mut public_urls = options.peers.clone();
+    let mut public_urls = addresses.public.clone();
     public_urls.extend(options.public_urls.clone());
     let own_addresses = Member {
         disk: None,

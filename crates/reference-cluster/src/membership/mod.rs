@@ -5,7 +5,7 @@
 //! own disk. A node without data first finds out whether the cluster is new ([`founding`]). If it is not, the node asks
 //! ([`joining`]) the leader to replace its former disk ([`admission`]), and serves nobody until it is a voter.
 //!
-//! The set of node ids is that of `--peers`, and never changes.
+//! The set of node ids is that of `--peers`. A member that is left out of it later remains one.
 
 mod admission;
 mod founding;

@@ -1,10 +1,11 @@
 //! Finds the private port of a peer: at the address that was configured, or at the one that Raft's membership names.
 
+use openraft::{BasicNode, Membership};
 use reqwest::Url;
 use tokio::time::sleep;
 
 use super::private_port::{PORT_PATH, PrivatePort};
-use super::{Ask, Link, PORT_AGAIN, PORT_LIMIT, PeerError, Peers};
+use super::{Addresses, Ask, Link, PORT_AGAIN, PORT_LIMIT, PeerError, Peers};
 use crate::membership::{DISK_PATH, DiskReport, Listing, Member};
 use crate::store::NodeId;
 
@@ -13,6 +14,19 @@ enum Candidate<'a> {
     Private(&'a str),
     /// The peer has to be asked for its private port there.
     Public(&'a str),
+}
+
+impl Addresses {
+    /// Adds the `members` that the configuration lacks. Raft counts them for its majority, so this node has to reach and report them.
+    pub(crate) fn add_members_left_out(&mut self, members: &Membership<NodeId, BasicNode>) {
+        for (id, entry) in members.nodes() {
+            self.public.entry(*id).or_insert_with(|| {
+                let url = Member::of(entry).map_or_else(|| entry.addr.clone(), |member| member.url);
+                tracing::warn!("node {id} stays a member, although --peers leaves it out: put {id}={url} back");
+                url
+            });
+        }
+    }
 }
 
 impl Peers {

@@ -93,6 +93,21 @@ async fn anywhere(cluster: &Cluster, user: &Client, send: impl Fn(&Client) -> re
     }
 }
 
+/// Regression test: three of five nodes reported a cluster of three, and `/admin` called one of them safe to stop.
+#[tokio::test]
+async fn members_that_are_left_out_of_the_peers_are_still_reported_and_still_vote() {
+    let site = Site::start(ClusterOptions::default()).await;
+    let urls = site.cluster.urls();
+    site.cluster.kill(0).unwrap();
+    site.cluster.kill(1).unwrap();
+    let _alone = start_node(site.folder.path(), "node-0", 0, &urls[..1], &[]);
+
+    until_it_serves(&urls[2]).await;
+    let admin = login(&site.cluster, 2, "admin").await.at(&urls[0]);
+    let view = admin.get("/api/cluster/view").await.unwrap().value();
+    assert_eq!(Vec::from_iter(view["peers"].as_array().unwrap().iter().map(|peer| &peer["url"])), [&urls[1], &urls[2]]);
+}
+
 /// Regression test: the leader panicked when a follower's log had become shorter.
 #[tokio::test]
 async fn a_follower_with_an_empty_disk_rejoins_and_the_leader_stays() {
