@@ -32,6 +32,7 @@
 mod cause;
 mod clock;
 mod disproof;
+mod doubts;
 mod format;
 mod history;
 mod incident;

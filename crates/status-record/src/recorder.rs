@@ -12,6 +12,7 @@ use monitor::{
 };
 
 use crate::cause::name_of;
+use crate::doubts::Doubts;
 use crate::incident::Topic;
 use crate::recent::Recent;
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -84,6 +85,7 @@ pub struct Recorder {
     open: BTreeMap<Topic, Open>,
     recent: Recent,
     recent_reads: ByRead<Recent>,
+    doubts: Doubts,
 }
 
 #[derive(Debug, Default)]
@@ -95,8 +97,6 @@ struct Open {
     resumed: Option<u64>,
     /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
-    /// Since when bookings cannot be confirmed. If that outlasts an election, it counts as if travellers had gone unserved.
-    in_doubt_since: Option<u64>,
     /// Of a node that fails calls: they have been of different kinds, so none is the cause of the whole.
     has_changed_cause: bool,
     /// The observer has seen it since it last was blind, and so will see its end.
@@ -137,6 +137,7 @@ impl Recorder {
     pub fn correct(&mut self, by_ms: i64) {
         self.began_ms = self.began_ms.saturating_add_signed(by_ms);
         self.recent.correct(by_ms);
+        self.doubts.correct(by_ms);
         for read in Read::ALL {
             self.recent_reads[read].correct(by_ms);
         }
@@ -154,6 +155,7 @@ impl Recorder {
     pub fn update(&mut self, moment: &Moment<'_>) -> Vec<Incident> {
         let mut found = self.find(moment);
         let positions = Positions::of(moment.keys);
+        self.doubts.note(moment.status, moment.now_ms);
         moment.note_in_recent(&mut self.recent, moment.attempts.unwrap_or_default());
         for read in Read::ALL {
             moment.note_in_recent(&mut self.recent_reads[read], moment.reads.unwrap_or_default()[read]);
@@ -173,7 +175,7 @@ impl Recorder {
                         found.insert(topic, new);
                         continue;
                     }
-                    open.continue_with(new, moment);
+                    open.continue_with(new, &self.doubts, moment);
                 }
                 None => {
                     if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {
@@ -355,7 +357,7 @@ impl Open {
         (is_next_maintenance || has_other_clock).then_some(new.began)
     }
 
-    fn continue_with(&mut self, found: Found, moment: &Moment<'_>) {
+    fn continue_with(&mut self, found: Found, doubts: &Doubts, moment: &Moment<'_>) {
         // One that is carried over a gap, and is clearing at once, has ended unseen.
         self.is_in_sight |= found.cleared.is_none();
         let was_inherited = std::mem::take(&mut self.is_inherited);
@@ -400,11 +402,7 @@ impl Open {
             return;
         }
 
-        self.in_doubt_since =
-            moment.status.are_bookings_in_doubt().then(|| self.in_doubt_since.unwrap_or(moment.now_ms));
-        let has_long_doubted = self.in_doubt_since.is_some_and(|since| since + FINDS_ALL_WITHIN_MS <= moment.now_ms);
-        let may_have_unserved = moment.status.may_have_unserved() || has_long_doubted;
-        if !known.kind.is_of_bookings() && !known.is_refuted && may_have_unserved {
+        if !known.kind.is_of_bookings() && !known.is_refuted && doubts.has_any_since(known.began) {
             known.impact = Impact::Doubted;
         }
         if known.impact == Impact::Doubted {

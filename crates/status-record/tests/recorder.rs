@@ -301,6 +301,22 @@ fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_tim
     }
 }
 
+/// Regression test: an unstable node was listed from its first crash on, with "bookings continued" over 42 s without a booking.
+#[test]
+fn an_incident_that_is_dated_back_includes_the_doubts_since_its_beginning_and_no_earlier_ones() {
+    for (in_doubt_at, impact) in [(18, Impact::Continued), (30, Impact::Doubted)] {
+        let mut gateway = Gateway::new();
+        gateway.status.has_unserved = true;
+        gateway.at(in_doubt_at, &[], 0);
+
+        (gateway.status.has_unserved, gateway.booked) = (false, Some(58));
+        for at in [60, 61] {
+            gateway.at(at, &[CUT], 0);
+        }
+        assert_eq!(gateway.at(62, &[], 0)[0].impact, impact);
+    }
+}
+
 /// Regression test: "bookings continued" stood beside 35 s without a majority, which an older node had kept from being found.
 #[test]
 fn bookings_have_not_continued_if_they_could_not_be_confirmed_for_longer_than_an_election_takes() {
