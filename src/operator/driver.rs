@@ -253,7 +253,7 @@ impl Driver {
             may_have_further_records: self.reads_records() && state.records.may_be_incomplete(),
             has_recorded_trouble: state.shared.open().any(is_trouble),
             has_gateways: self.reads_records() && !topology::gateways().is_empty(),
-            has_lost_gateways: !self.operator.gateways.read_untracked().lost.is_empty(),
+            lost_gateways: self.operator.gateways.read_untracked().lost.len(),
             has_absences: follows_maintenance && has_absences,
             knows_maintenance: cluster.overview().read().current.filter(|_| follows_maintenance),
         }

@@ -64,7 +64,7 @@ pub struct Demand {
     /// The gateways have an open incident other than a maintenance that goes on.
     pub has_recorded_trouble: bool,
     pub has_gateways: bool,
-    pub has_lost_gateways: bool,
+    pub lost_gateways: usize,
     /// The cluster can say how far a node is in leaving or returning.
     pub has_absences: bool,
     /// A node that would know whether another one was taken out of service.
@@ -193,6 +193,10 @@ impl Schedule {
         let looks_again = (is_visible && !before.is_visible) || (every.is_some() && every != before.every);
         if looks_again {
             self.want(Task::Gateways);
+        }
+        // Until a gateway that has returned is asked, it seems to withhold its record.
+        if self.demand.lost_gateways < before.lost_gateways {
+            self.want(Task::MissingRecords);
         }
 
         for focus in self.demand.focus.clone() {
@@ -339,7 +343,7 @@ impl Schedule {
 
         // A quick restart must not be displayed and recorded as an outage that lasts until the next round.
         let is_watching = demand.is_visible && status.sight == Sight::Clear;
-        if demand.has_lost_gateways && is_watching && self.is_due(Task::LostGateways, Some(ASK_CLOSELY), now) {
+        if demand.lost_gateways > 0 && is_watching && self.is_due(Task::LostGateways, Some(ASK_CLOSELY), now) {
             tasks.push(Task::LostGateways);
         }
 

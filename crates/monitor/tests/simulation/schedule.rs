@@ -264,8 +264,8 @@ fn the_gateways_are_asked_about_each_other_every_two_seconds_while_something_is_
 /// Regression test: a restart that had taken no time was listed as an outage of 8 s.
 #[test]
 fn a_gateway_that_the_page_has_lost_is_probed_every_second_although_all_else_is_calm() {
-    for (has_lost_gateways, probes) in [(false, 0), (true, 10)] {
-        let mut page = settled(3, |demand| demand.has_lost_gateways = has_lost_gateways);
+    for (lost_gateways, probes) in [(0, 0), (1, 10)] {
+        let mut page = settled(3, |demand| demand.lost_gateways = lost_gateways);
         assert_eq!(counts(&mut page, 10, [Task::LostGateways]), [probes]);
     }
 }
@@ -275,6 +275,17 @@ fn a_gateway_that_has_not_answered_is_asked_as_often_as_the_others_and_apart_fro
     for (has_missing_records, asked) in [(false, 0), (true, 6)] {
         let mut page = settled(3, |demand| demand.has_missing_records = has_missing_records);
         assert_eq!(counts(&mut page, 60, [Task::Records, Task::MissingRecords]), [6, asked]);
+    }
+}
+
+/// Regression test: for 9 s after a gateway's restart, the page advised to look for a cache in front of its record.
+#[test]
+fn the_record_of_a_gateway_is_asked_for_as_soon_as_that_has_returned() {
+    for (still_lost, asked) in [(2, 0), (1, 1)] {
+        let mut page = settled(3, |demand| (demand.lost_gateways, demand.has_missing_records) = (2, true));
+        page.pass(2);
+        page.demand.lost_gateways = still_lost;
+        assert_eq!(counts(&mut page, 1, [Task::MissingRecords]), [asked]);
     }
 }
 
