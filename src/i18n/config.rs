@@ -40,6 +40,9 @@ texts! {
         new_server_blocked =
             "Ce site a un nouveau serveur, que cette page ne pourra joindre qu’une fois rechargée.",
             "This site has a new server, which this page can reach only after a reload.";
+        host_gone_not_reloaded =
+            "La page n’a pas été rechargée, car son serveur ne répond pas. Gardez-la ouverte, et réessayez plus tard.",
+            "The page was not reloaded, because its server does not answer. Keep it open, and try again later.";
 
         /// The reasons for which the file could not be loaded.
         no_answer =

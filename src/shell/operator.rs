@@ -13,7 +13,7 @@ use crate::operator::words::advice::{remedy, shown};
 use crate::operator::words::summary::{brief, tally, title};
 use crate::operator::{Operator, use_operator};
 use crate::store::notice::NoticeStore;
-use crate::store::site_copy::reload_page;
+use crate::store::site_list::offer_reload;
 use crate::store::site_list::{SiteList, Trouble};
 
 /// Does all this until the current owner is cleaned up.
@@ -78,7 +78,7 @@ fn tell_trouble_with_file(list: SiteList, notices: NoticeStore) {
     let has_blocked_gateway = Memo::new(|_| !topology::blocked_gateways().is_empty());
     Effect::new(move |_| {
         if has_blocked_gateway.get() {
-            untrack(|| notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page));
+            untrack(|| offer_reload(notices));
         }
     });
 }

@@ -4,10 +4,12 @@
 use failover::NodeUrl;
 use js_sys::Reflect;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use web_sys::Event;
 
 use super::{change, use_nodes};
 use crate::api_service::ApiService;
+use crate::config::load::{LoadError, read_again};
 use crate::config::topology;
 use crate::i18n::config::config_text;
 use crate::store::notice::NoticeStore;
@@ -38,12 +40,29 @@ pub(super) fn watch(api: ApiService, settings: SettingsStore, notices: NoticeSto
         }
 
         if present.has_node(&origin) {
-            notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page);
+            offer_reload(notices);
         } else {
             use_nodes(api, &settings.now().nodes);
         }
     });
     on_cleanup(move || listener.remove());
+}
+
+/// Says that a new server needs a reload. Its action reloads only if the page's host answers: the page may be working through other
+/// gateways, and would not open again.
+pub(crate) fn offer_reload(notices: NoticeStore) {
+    offer_reload_with(config_text().new_server_blocked, notices);
+}
+
+fn offer_reload_with(text: &'static str, notices: NoticeStore) {
+    notices.error_with_action(text, config_text().reload, move || {
+        spawn_local(async move {
+            match read_again().await {
+                Err(LoadError::Unavailable(_)) => offer_reload_with(config_text().host_gone_not_reloaded, notices),
+                Ok(_) | Err(LoadError::Refused(_)) => reload_page(),
+            }
+        });
+    });
 }
 
 /// Returns the origin that a violation names, unless the policy only reports it.

@@ -17,6 +17,7 @@ use crate::config::roster::Machine;
 use crate::config::{Config, topology};
 use crate::store::membership::remember_cluster;
 use crate::store::settings::Loaded;
+pub(crate) use blocked_origins::offer_reload;
 pub use early_start::{HostAnswer, first_file};
 pub(crate) use follower::{SiteList, Trouble};
 pub(super) use shared_roster::catch_up;

@@ -263,7 +263,8 @@ async fn the_page_of_a_node_without_a_name_stays_with_its_machine_over_a_change_
 }
 
 #[tokio::test]
-async fn a_gateway_that_the_policy_of_the_page_forbids_is_not_called_lost_and_a_reload_is_offered() {
+async fn a_gateway_that_the_policy_of_the_page_forbids_is_not_called_lost_and_a_reload_is_offered_while_the_host_answers()
+ {
     let (cluster, browser) = start(3).await;
     let mut file = listing(&cluster, &[0, 1, 2]);
     let files = [file.clone()];
@@ -277,6 +278,10 @@ async fn a_gateway_that_the_policy_of_the_page_forbids_is_not_called_lost_and_a_
     browser.wait_for_text("[data-testid=notice]", "This site has a new server").await;
     browser.wait_for_text(SITUATION, "This page does not see the new gateway").await;
     assert_eq!(browser.evaluate("document.body.textContent.includes('cannot be reached')").await, false);
+
+    drop(host);
+    browser.click("[data-testid=notice-action]").await;
+    browser.wait_for_text("[data-testid=notice]", "The page was not reloaded").await;
 }
 
 #[tokio::test]
