@@ -236,7 +236,7 @@ texts! {
         gateways_blocked: Counted<1> =
             Counted { one: t("Cette page ne voit pas la nouvelle passerelle {0}."), many: t("Cette page ne voit pas les nouvelles passerelles {0}.") },
             Counted { one: t("This page does not see the new gateway {0}."), many: t("This page does not see the new gateways {0}.") };
-        reload_advice =
+        new_tab_advice =
             "Pour savoir si les réservations y aboutissent, ouvrez cette page dans un nouvel onglet.",
             "To see whether bookings succeed there, open this page in a new tab.";
         troubled_elsewhere: Counted<1> =
@@ -245,8 +245,9 @@ texts! {
         site_list_advice =
             "Pour savoir quoi faire, complétez la liste dans les réglages.",
             "To see what to do, complete the list in the settings.";
-        gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is out of order");
-        gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was out of order");
+        /// The gateways miss it, or it reaches no node. Travellers may still be served there.
+        gateway_is_out: Template<1> = t("La passerelle {0} échoue aux contrôles"), t("Gateway {0} fails its checks");
+        gateway_was_out: Template<1> = t("La passerelle {0} a échoué aux contrôles"), t("Gateway {0} failed its checks");
         /// Only this browser has missed it.
         gateway_is_unusable: Template<1> = t("La passerelle {0} est inutilisable d’ici"), t("Gateway {0} cannot be used from here");
         gateway_was_unusable: Template<1> = t("La passerelle {0} était inutilisable d’ici"), t("Gateway {0} could not be used from here");

@@ -39,7 +39,7 @@ impl GatewayTrouble {
             (say(text.gateways_full, &self.full), text.full_advice),
             (gateways_lost(&self.lost), situation().gateway_advice),
             (say(text.gateways_without_nodes, &self.without_nodes).filter(|_| reaches_node), text.no_node_advice),
-            (say(text.gateways_blocked, &self.blocked), text.reload_advice),
+            (say(text.gateways_blocked, &self.blocked), text.new_tab_advice),
             (records, text.records_advice),
             (self.problems_elsewhere(), text.site_list_advice),
             (say(text.gateways_refusing, &self.refusing), text.refusing_advice),
@@ -52,8 +52,10 @@ impl GatewayTrouble {
 
     /// Returns the cause that is the title of the summary; `None` if the nodes have one.
     pub fn headline(&self, status: &Status) -> Option<String> {
-        let first = self.lines(status).into_iter().next();
-        first.filter(|_| self.is_the_only_trouble(status)).map(|line| line.cause)
+        if !self.is_the_only_trouble(status) {
+            return None;
+        }
+        self.lines(status).into_iter().next().map(|line| line.cause)
     }
 
     /// Returns what they add to the summary of the nodes, which needs no remedy of its own.
@@ -262,7 +264,7 @@ mod tests {
         assert!(!trouble.is_the_only_trouble(&planned) && !trouble.is_certain());
 
         let blocked = GatewayTrouble { blocked: vec!["https://c".into()], ..trouble };
-        assert_eq!(blocked.lines(&well(3))[0].remedy, maintenance().reload_advice);
+        assert_eq!(blocked.lines(&well(3))[0].remedy, maintenance().new_tab_advice);
     }
 
     #[test]

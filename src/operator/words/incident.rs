@@ -1,7 +1,7 @@
 //! The wording for incidents.
 
 use monitor::{Advice, Alert, Bookings, Failing, Fault, Key, Problem, Status, Subject};
-use status_record::{End, Kind};
+use status_record::{End, Kind, Source};
 
 use super::advice::{remedy, shown};
 use super::summary::{after_bookings, name_problems, tally};
@@ -30,7 +30,7 @@ pub(crate) fn lasted(ms: u64, is_open: bool) -> String {
 }
 
 /// Returns what is or was the matter. `nodes` names this `count` of them.
-pub(crate) fn matter(kind: Kind, is_open: bool, nodes: &str, count: usize) -> String {
+pub(crate) fn matter(kind: Kind, source: Source, is_open: bool, nodes: &str, count: usize) -> String {
     let text = problems();
     let (now, then) = match kind {
         Kind::Network => return incidents().network.to_owned(),
@@ -40,6 +40,9 @@ pub(crate) fn matter(kind: Kind, is_open: bool, nodes: &str, count: usize) -> St
             return (if is_open { text.unlisted_are_down } else { text.unlisted_were_down }).to_owned();
         }
         Kind::Maintenance => (planned().is_out.of(count), maintenance().was_out),
+        Kind::Gateway if source == Source::Browser => {
+            (maintenance().gateway_is_unusable, maintenance().gateway_was_unusable)
+        }
         Kind::Gateway => (maintenance().gateway_is_out, maintenance().gateway_was_out),
         Kind::Unwatched => return text.unwatched.to_owned(),
         Kind::Watched | Kind::Leader | Kind::Unreported | Kind::Unchecked | Kind::Unknown => return String::new(),
@@ -117,7 +120,7 @@ fn news(alert: &Alert, status: &Status) -> Vec<String> {
             Fault::Stopped if status.bookings != Bookings::Yes => problems().majority_is_back.to_owned(),
             Fault::Stopped => evidence().bookings_resumed.to_owned(),
             Fault::FailingCalls(failing) => resolved(what_failed(failing, &with_article(&nodes))),
-            fault => resolved(matter(Kind::of(fault), false, &with_article(&nodes), nodes.len())),
+            fault => resolved(matter(Kind::of(fault), Source::Browser, false, &with_article(&nodes), nodes.len())),
         });
     }
     sentences
@@ -194,7 +197,10 @@ mod tests {
             ),
         ];
         for (kind, now, then) in cases {
-            assert_eq!([true, false].map(|is_open| english(|| matter(kind, is_open, "node 1", 1))), [now, then]);
+            assert_eq!(
+                [true, false].map(|is_open| english(|| matter(kind, Source::Gateways, is_open, "node 1", 1))),
+                [now, then]
+            );
         }
     }
 

@@ -54,14 +54,10 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
         }
         _ => names(incident, urls),
     };
-    if incident.kind == Kind::Gateway && incident.source == Source::Browser {
-        let text = maintenance();
-        return if incident.is_open() { text.gateway_is_unusable } else { text.gateway_was_unusable }.fill([&nodes]);
-    }
     match incident.failing() {
         Some(failing) if incident.is_open() => what_fails(failing).one.sentence([&nodes]),
         Some(failing) => what_failed(failing, &nodes),
-        None => matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1)),
+        None => matter(incident.kind, incident.source, incident.is_open(), &nodes, incident.subject.len().max(1)),
     }
 }
 
@@ -228,8 +224,8 @@ mod tests {
         let checks =
             Incident { cause: Some("only-health-checks".into()), ..of_gateways(Kind::FailingCalls, &["/node/0"]) };
         let cases = [
-            (of_gateways(Kind::Gateway, &["https://b.example"]), "Gateway b.example was out of order"),
-            (open(of_gateways(Kind::Gateway, &["https://b.example"])), "Gateway b.example is out of order"),
+            (of_gateways(Kind::Gateway, &["https://b.example"]), "Gateway b.example failed its checks"),
+            (open(of_gateways(Kind::Gateway, &["https://b.example"])), "Gateway b.example fails its checks"),
             (
                 incident(Kind::Gateway, &["https://b.example"], 0, Some(1)),
                 "Gateway b.example could not be used from here",
