@@ -23,7 +23,7 @@ impl Severity {
     /// Returns the worst that can be said of a status.
     pub(crate) fn of(status: &Status) -> Self {
         let otherwise = Self::apart_from_unserved(status);
-        if status.has_unserved { otherwise.min(Self::Degraded) } else { otherwise }
+        if status.unserved.by_nodes { otherwise.min(Self::Degraded) } else { otherwise }
     }
 
     /// Like [`Self::of`], but without the travellers whom no node has served. A full gateway may have turned those away itself.
@@ -48,7 +48,7 @@ impl Severity {
             Contact::Returning => Self::Recovering,
             Contact::Unchecked => Self::Checking,
             Contact::Steady if node.is_learner => Self::Recovering,
-            Contact::Steady if status.are_bookings_in_doubt() && !status.may_have_unserved() => Self::Checking,
+            Contact::Steady if status.are_bookings_in_doubt() && !status.unserved.is_any() => Self::Checking,
             Contact::Steady => Self::Ok,
         });
         let is_in_doubt =

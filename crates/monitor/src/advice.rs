@@ -170,7 +170,7 @@ impl Status {
         let in_service = self.nodes_where(|node| node.answers() && !node.is_out_of_service());
         let do_all_fail = !in_service.is_empty() && in_service.iter().all(fails_requests);
         // A doubt may come from the mistakes of two clients.
-        let lacks_stand_in = self.has_unserved
+        let lacks_stand_in = self.unserved.by_nodes
             && self.needs.stand_ins.iter().filter_map(|node| self.nodes.get(*node)).any(is_stopped_for_maintenance);
         self.is_stopped() || ((self.bookings == Bookings::No || lacks_stand_in || do_all_fail) && !is_at_gateway)
     }

@@ -31,7 +31,7 @@ use excuses::{
     Explanation, explanation, is_fault_of_node, is_gone, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
-pub use experience::Experience;
+pub use experience::{Experience, UnservedVisitors};
 use outage::Outage;
 use outcomes::Outcomes;
 pub use outcomes::{Errand, Service};
@@ -343,8 +343,10 @@ impl Ledger {
             succeeded_here_at,
             is_success_outdated,
             lost_at,
-            has_unserved: is_in_doubt && failures.is_none(),
-            has_turned_away: self.is_turning_away && self.serves_nobody(now),
+            unserved: UnservedVisitors {
+                by_nodes: is_in_doubt && failures.is_none(),
+                by_gateway: self.is_turning_away && self.serves_nobody(now),
+            },
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,

@@ -74,8 +74,8 @@ mod ways;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{
-    Account, Attempt, Attempts, Errand, Experience, Ledger, Needs, Outcome, ReliedOn, Service, Standing, Verdict,
-    remember,
+    Account, Attempt, Attempts, Errand, Experience, Ledger, Needs, Outcome, ReliedOn, Service, Standing,
+    UnservedVisitors, Verdict, remember,
 };
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names};

@@ -24,7 +24,7 @@ use crate::stop::{Judgement, Stop};
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
     Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Recorded, ReliedOn,
-    Sight, Status,
+    Sight, Status, UnservedVisitors,
 };
 use maintenances::Maintenances;
 
@@ -271,13 +271,14 @@ impl Monitor {
 
     /// The gateway that says so may not have heard of the bookings at another. Failing bookings get into its record only once they are
     /// confirmed, so the doubt lasts until then.
-    fn has_unserved(&self) -> bool {
-        let is_alarm_pending = self.tracks.failing_bookings.problem().is_some_and(|problem| !problem.is_confirmed);
-        (self.tracks.experience.has_unserved || is_alarm_pending) && !self.has_just_booked()
-    }
+    fn unserved(&self) -> UnservedVisitors {
+        if self.has_just_booked() {
+            return UnservedVisitors::default();
+        }
 
-    fn has_turned_away(&self) -> bool {
-        self.tracks.experience.has_turned_away && !self.has_just_booked()
+        let mut unserved = self.tracks.experience.unserved;
+        unserved.by_nodes |= self.tracks.failing_bookings.problem().is_some_and(|problem| !problem.is_confirmed);
+        unserved
     }
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, stop: Judgement, now: Timestamp) -> Status {
@@ -326,8 +327,7 @@ impl Monitor {
             is_lost_leader_in_use: stop.is_lost_leader_in_use,
             is_stop_recorded: self.tracks.is_recorded(Key::Stopped),
             awaits_booking: self.awaits_booking(),
-            has_unserved: self.has_unserved(),
-            has_turned_away: self.has_turned_away(),
+            unserved: self.unserved(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
             is_settling: bookings == Bookings::Yes && has_just_lost_node && stop.disproved_at.is_none(),
@@ -363,7 +363,7 @@ impl Monitor {
         if obstacle.is_some() && self.lookout.sight == Sight::Clear {
             return Bookings::No;
         }
-        if self.awaits_booking() || self.has_unserved() || self.has_turned_away() {
+        if self.awaits_booking() || self.unserved().is_any() {
             return Bookings::Unknown;
         }
 

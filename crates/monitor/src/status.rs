@@ -8,6 +8,7 @@ use crate::observation::is_silence;
 use crate::policy::TRAILING_ENTRIES;
 use crate::{
     Advice, Elsewhere, Fault, Key, Member, Needs, Network, Pace, Problem, ReliedOn, Sight, Subject, TwoLeaders,
+    UnservedVisitors,
 };
 
 pub const fn majority(size: usize) -> usize {
@@ -195,10 +196,7 @@ pub struct Status {
     pub(crate) is_stop_recorded: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
-    /// See [`crate::Experience::has_unserved`].
-    pub has_unserved: bool,
-    /// See [`crate::Experience::has_turned_away`].
-    pub has_turned_away: bool,
+    pub unserved: UnservedVisitors,
     /// A booking has succeeded since the observer last was blind.
     pub(crate) has_booked: bool,
     /// One has succeeded since bookings last began to fail.
@@ -317,12 +315,7 @@ impl Status {
 
     /// Returns whether bookings cannot be confirmed although the nodes report their majority, or because travellers go unserved.
     pub fn are_bookings_in_doubt(&self) -> bool {
-        self.bookings == Bookings::Unknown && (self.reports_quorum || self.may_have_unserved())
-    }
-
-    /// Returns whether the last travellers may have had nothing, at the nodes or at a gateway.
-    pub const fn may_have_unserved(&self) -> bool {
-        self.has_unserved || self.has_turned_away
+        self.bookings == Bookings::Unknown && (self.reports_quorum || self.unserved.is_any())
     }
 
     /// Returns whether every node has been checked.

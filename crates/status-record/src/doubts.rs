@@ -15,7 +15,7 @@ impl Doubts {
     pub fn note(&mut self, status: &Status, now_ms: u64) {
         self.unconfirmed_since = status.are_bookings_in_doubt().then(|| self.unconfirmed_since.unwrap_or(now_ms));
         let outlasts_election = self.unconfirmed_since.is_some_and(|since| since + FINDS_ALL_WITHIN_MS <= now_ms);
-        if status.may_have_unserved() || outlasts_election {
+        if status.unserved.is_any() || outlasts_election {
             self.last_ms = Some(now_ms);
         }
     }

@@ -44,12 +44,9 @@ pub struct Page {
     /// It keeps refusing pages because of their origin, and nobody books through it. Earlier versions do not say.
     #[serde(default)]
     pub refuses_pages: bool,
-    /// No node has served the last travellers. Earlier versions do not say.
-    #[serde(default)]
-    pub has_unserved: bool,
-    /// It is full or refuses pages, and no gateway that it hears serves anybody. Earlier versions do not say.
-    #[serde(default)]
-    pub has_turned_away: bool,
+    /// Earlier versions do not say.
+    #[serde(flatten)]
+    pub unserved: monitor::UnservedVisitors,
     /// What travellers need. Earlier versions do not say.
     #[serde(default)]
     pub relied_on: monitor::ReliedOn,

@@ -5,6 +5,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use monitor::UnservedVisitors;
+
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::merge::merge;
@@ -30,10 +32,8 @@ pub struct History {
     pub relied_on: Vec<Reliance>,
     /// One for each node that travellers need if it is out of service.
     pub stand_ins: Vec<Reliance>,
-    /// A gateway that answers says that no node has served the last travellers.
-    pub has_unserved: bool,
-    /// One says that it turns visitors away itself, and that nobody is served.
-    pub has_turned_away: bool,
+    /// By the word of any gateway that answers.
+    pub unserved: UnservedVisitors,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -101,6 +101,7 @@ impl History {
             stand_ins.extend(replica.stand_ins(machines).into_iter().map(|node| reliance(vec![node])));
         }
 
+        let current_pages = replicas.iter().filter_map(|replica| replica.current_page());
         let are_all_lost = witnesses.iter().all(|witness| witness.is_lost);
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
         let missed = witnesses.iter().filter(|witness| !witness.is_lost).map(Witness::missed_only_here);
@@ -115,8 +116,7 @@ impl History {
             leaders: failover::sort::collect(witnesses.iter().filter_map(|witness| witness.leader.clone())),
             relied_on,
             stand_ins,
-            has_unserved: replicas.iter().any(|replica| replica.has_unserved()),
-            has_turned_away: replicas.iter().any(|replica| replica.has_turned_away()),
+            unserved: current_pages.map(|page| page.unserved).fold(UnservedVisitors::default(), UnservedVisitors::or),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),

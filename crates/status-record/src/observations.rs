@@ -27,8 +27,7 @@ impl History {
         let is_recent = self.is_recent(now_ms);
 
         let mut recorded = Recorded { read_at: now, ..Recorded::default() };
-        let Self { has_unserved, has_turned_away, .. } = *self;
-        let mut experience = Experience { has_unserved, has_turned_away, ..Experience::default() };
+        let mut experience = Experience { unserved: self.unserved, ..Experience::default() };
         for incident in self.open() {
             let nodes = positions.of_subject(incident);
             let since = ago(incident.lasted_ms(now_ms));

@@ -175,16 +175,6 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
-    /// Returns whether it answers, and says that no node has served the last travellers.
-    pub(crate) fn has_unserved(&self) -> bool {
-        self.page.has_unserved && !self.is_lost()
-    }
-
-    /// Returns whether it answers, and says that it turns visitors away while nobody is served.
-    pub(crate) fn has_turned_away(&self) -> bool {
-        self.page.has_turned_away && !self.is_lost()
-    }
-
     /// Returns the groups of machines that its travellers rely on.
     pub(crate) fn relied_on(&self, machines: &Machines<'_>) -> impl Iterator<Item = Vec<String>> {
         let nodes = self.nodes(machines);

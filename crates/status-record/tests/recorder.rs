@@ -293,8 +293,8 @@ fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_tim
         gateway.at(21, &[problem], 0);
         for (at, is_in_doubt) in [(24, false), (30, true), (40, false)] {
             gateway.booked = Some(at - 2);
-            gateway.status.has_unserved = is_in_doubt && !is_by_gateway;
-            gateway.status.has_turned_away = is_in_doubt && is_by_gateway;
+            gateway.status.unserved.by_nodes = is_in_doubt && !is_by_gateway;
+            gateway.status.unserved.by_gateway = is_in_doubt && is_by_gateway;
             gateway.at(at, &[problem], 0);
         }
         assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Doubted, "{problem:?}");
@@ -306,10 +306,10 @@ fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_tim
 fn an_incident_that_is_dated_back_includes_the_doubts_since_its_beginning_and_no_earlier_ones() {
     for (in_doubt_at, impact) in [(18, Impact::Continued), (30, Impact::Doubted)] {
         let mut gateway = Gateway::new();
-        gateway.status.has_unserved = true;
+        gateway.status.unserved.by_nodes = true;
         gateway.at(in_doubt_at, &[], 0);
 
-        (gateway.status.has_unserved, gateway.booked) = (false, Some(58));
+        (gateway.status.unserved.by_nodes, gateway.booked) = (false, Some(58));
         for at in [60, 61] {
             gateway.at(at, &[CUT], 0);
         }

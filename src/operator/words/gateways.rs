@@ -235,8 +235,9 @@ mod tests {
     #[test]
     fn refused_pages_explain_the_doubt_that_they_cause_and_only_a_full_gateway_that_no_node_has_served_travellers() {
         let turned_away =
-            changed(well(3), |status| (status.bookings, status.has_turned_away) = (Bookings::Unknown, true));
-        let unserved = changed(well(3), |status| (status.bookings, status.has_unserved) = (Bookings::Unknown, true));
+            changed(well(3), |status| (status.bookings, status.unserved.by_gateway) = (Bookings::Unknown, true));
+        let unserved =
+            changed(well(3), |status| (status.bookings, status.unserved.by_nodes) = (Bookings::Unknown, true));
         let b = || vec!["https://b".to_owned()];
         let troubles = [
             GatewayTrouble { refusing: b(), ..GatewayTrouble::default() },
@@ -250,8 +251,9 @@ mod tests {
     #[test]
     fn refused_pages_have_their_line_beside_a_dead_node_and_nothing_else_is_said_about_travellers() {
         let trouble = GatewayTrouble { refusing: vec!["https://b".into()], ..GatewayTrouble::default() };
-        let status =
-            changed(with_dead(3, &[2]), |status| (status.bookings, status.has_turned_away) = (Bookings::Unknown, true));
+        let status = changed(with_dead(3, &[2]), |status| {
+            (status.bookings, status.unserved.by_gateway) = (Bookings::Unknown, true)
+        });
         assert_eq!(lines(&trouble, &status), lines(&trouble, &well(3)));
         assert_eq!(english(|| explanation(&status)), "Bookings cannot be confirmed. Do not stop nodes 0 and 1.");
     }

@@ -11,7 +11,7 @@ pub fn margin(status: &Status) -> Option<String> {
     let text = texts();
     match status.bookings {
         Bookings::No => return None,
-        Bookings::Unknown if status.has_unserved => {
+        Bookings::Unknown if status.unserved.by_nodes => {
             return Some(with_needed(&format!("{} {}", problems().unconfirmed, problems().unserved_advice), status));
         }
         Bookings::Unknown if status.reports_quorum || status.is_intercepted => {

@@ -167,7 +167,7 @@ fn statements(status: &Status) -> Vec<String> {
     if status.stops_recur && status.bookings != Bookings::No {
         sentences.push(problems().stops_recur.to_owned());
     }
-    if status.has_unserved && status.bookings != Bookings::No {
+    if status.unserved.by_nodes && status.bookings != Bookings::No {
         sentences.push(problems().unserved.to_owned());
     }
     let bottleneck = status.bottleneck();

@@ -3,9 +3,35 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
+use serde::{Deserialize, Serialize};
 
 use super::Needs;
 use crate::{Failing, Failures};
+
+/// Why the last travellers may have had nothing, although that is not enough for [`Experience::failures`]. The names of the fields
+/// are those of `/status.json`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct UnservedVisitors {
+    /// No node has served them.
+    #[serde(rename = "hasUnserved")]
+    pub by_nodes: bool,
+    /// A gateway is full or refuses pages, and nobody is served. It does not know whether those visitors are travellers.
+    #[serde(rename = "hasTurnedAway")]
+    pub by_gateway: bool,
+}
+
+impl UnservedVisitors {
+    pub const fn is_any(self) -> bool {
+        self.by_nodes || self.by_gateway
+    }
+
+    /// Returns the reasons of both.
+    #[must_use]
+    pub const fn or(self, other: Self) -> Self {
+        Self { by_nodes: self.by_nodes || other.by_nodes, by_gateway: self.by_gateway || other.by_gateway }
+    }
+}
 
 /// What follows from the attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,10 +47,7 @@ pub struct Experience {
     pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
-    /// No node has served the last travellers, but that is not enough for `failures`.
-    pub has_unserved: bool,
-    /// A gateway is full or refuses pages, and nobody is served. It does not know whether those visitors are travellers.
-    pub has_turned_away: bool,
+    pub unserved: UnservedVisitors,
     /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,

@@ -185,7 +185,7 @@ fn bookings_are_in_doubt_if_they_fail_for_one_traveller_here_and_for_one_at_anot
 
         let other = Account { failed_in_a_row: failed_there, ..Account::default() };
         ledger.hear(&[ledger.account(), other], page.status());
-        assert_eq!(ledger.review(second(9)).has_unserved, is_in_doubt);
+        assert_eq!(ledger.review(second(9)).unserved.by_nodes, is_in_doubt);
     }
 }
 

@@ -18,11 +18,11 @@ fn bookings_that_hang_for_one_traveller_leave_it_open_whether_others_can_book_un
             ledger.count(&[1, 2].map(of_seat), page.status(), second(at + 5));
         }
         let alone = ledger.review(second(16));
-        assert_eq!((alone.failures, alone.has_unserved), (None, true));
+        assert_eq!((alone.failures, alone.unserved.by_nodes), (None, true));
 
         ledger.count(&[(0, keyed(17, of_other))], page.status(), second(22));
         let afterwards = ledger.review(second(22));
-        assert_eq!((afterwards.failures.is_some(), afterwards.has_unserved), (are_failing, false));
+        assert_eq!((afterwards.failures.is_some(), afterwards.unserved.by_nodes), (are_failing, false));
     }
 }
 
@@ -39,7 +39,7 @@ fn bookings_are_in_doubt_from_the_second_traveller_who_gets_errors() {
                 second(at),
             );
         }
-        assert_eq!(ledger.review(second(19)).has_unserved, is_in_doubt);
+        assert_eq!(ledger.review(second(19)).unserved.by_nodes, is_in_doubt);
     }
 }
 
@@ -55,7 +55,7 @@ fn bookings_are_in_doubt_if_the_leader_stays_unavailable_for_one_traveller_but_n
             ledger.count(&[(node, attempt)], page.status(), second(at));
         }
         let experience = ledger.review(second(until));
-        assert_eq!((experience.failures, experience.has_unserved), (None, is_in_doubt));
+        assert_eq!((experience.failures, experience.unserved.by_nodes), (None, is_in_doubt));
     }
 }
 
@@ -73,6 +73,6 @@ fn those_whom_the_gateway_turns_away_itself_leave_a_doubt_only_while_nobody_gets
     for (at, is_turning_away, is_in_doubt) in [(15, true, false), (16, true, true), (17, false, false)] {
         ledger.note_turning_away(is_turning_away);
         let experience = ledger.review(second(at));
-        assert_eq!((experience.has_turned_away, experience.has_unserved), (is_in_doubt, false), "second {at}");
+        assert_eq!((experience.unserved.by_gateway, experience.unserved.by_nodes), (is_in_doubt, false), "second {at}");
     }
 }

@@ -312,8 +312,7 @@ impl Gateway {
             last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
             relied_on: self.status().needs.groups.clone(),
             stand_ins: self.status().needs.stand_ins.clone(),
-            has_unserved: self.status().has_unserved,
-            has_turned_away: self.status().has_turned_away,
+            unserved: self.status().unserved,
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

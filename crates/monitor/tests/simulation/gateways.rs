@@ -274,7 +274,7 @@ fn a_gateway_doubts_bookings_until_its_record_says_that_they_are_failing() {
         page.pass(1);
         let status = page.gateways[0].status();
         let is_recorded = status.problem(Key::FailingBookings).is_some_and(|problem| problem.is_confirmed);
-        doubts.push(status.has_unserved || is_recorded);
+        doubts.push(status.unserved.by_nodes || is_recorded);
     }
     doubts.dedup();
     assert_eq!(doubts, [false, true]);

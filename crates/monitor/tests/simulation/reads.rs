@@ -348,7 +348,7 @@ fn a_doubt_is_a_reason_to_start_a_node_in_maintenance_only_if_it_has_stood_in_fo
             page.gateways[0].sign_in(0, ReadOutcome::Refused, page.now);
             page.pass(1);
         }
-        assert!(page.status().has_unserved);
+        assert!(page.status().unserved.by_nodes);
         assert_eq!(page.status().advice.iter().any(|advice| advice.remedy == Remedy::Start), has_stood_in);
     }
 }
@@ -363,7 +363,7 @@ fn one_client_that_is_refused_or_travellers_who_are_served_at_the_second_node_le
             let refused =
                 ReadAttempt { kind, order, began: second(at), outcome: ReadOutcome::Refused, is_refresh: false };
             ledger.count_read(0, refused, page.status(), second(at));
-            assert!(!ledger.review(second(at)).has_unserved, "at {at} s");
+            assert!(!ledger.review(second(at)).unserved.by_nodes, "at {at} s");
 
             if !is_one_client {
                 count(&mut ledger, &page, at + 1, (1, Read::Seats, ReadOutcome::Served));
@@ -393,7 +393,7 @@ fn a_doubt_from_before_a_stop_outlasts_it_and_the_failures_that_begin_it_do_not(
         (10..30).for_each(|at| refuse_and_follow(at, stopped.status()));
 
         ledger.count(&[], well.status(), second(30));
-        assert_eq!(ledger.review(second(30)).has_unserved, is_in_doubt);
+        assert_eq!(ledger.review(second(30)).unserved.by_nodes, is_in_doubt);
     }
 }
 
@@ -409,7 +409,7 @@ fn bookings_are_in_doubt_if_a_read_fails_for_one_traveller_here_and_the_same_kin
         }
 
         ledger.hear(&[ledger.account(), other.account()], page.status());
-        assert_eq!(ledger.review(second(29)).has_unserved, is_in_doubt, "{kind:?} at {at} s");
+        assert_eq!(ledger.review(second(29)).unserved.by_nodes, is_in_doubt, "{kind:?} at {at} s");
     }
 }
 
@@ -428,10 +428,10 @@ fn bookings_are_in_doubt_while_the_gateway_refuses_the_reads_of_several_travelle
                 is_refresh: false,
             });
         }
-        assert_eq!(ledger.review(second(10)).has_unserved, is_in_doubt);
+        assert_eq!(ledger.review(second(10)).unserved.by_nodes, is_in_doubt);
 
         count(&mut ledger, &page, 11, (0, Read::Seats, ReadOutcome::Served));
-        assert!(!ledger.review(second(12)).has_unserved);
+        assert!(!ledger.review(second(12)).unserved.by_nodes);
     }
 }
 

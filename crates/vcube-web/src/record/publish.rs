@@ -52,7 +52,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
     let observer = locked(observer);
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
-    let Status { bookings, has_unserved, has_turned_away, .. } = *observer.status();
+    let Status { bookings, unserved, .. } = *observer.status();
     let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 
@@ -71,8 +71,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
         process,
         ids,
         bookings: bookings.as_str().to_owned(),
-        has_unserved,
-        has_turned_away,
+        unserved,
         reaches_node,
         is_full: turned_away.is_full,
         refuses_pages: turned_away.refuses_pages,

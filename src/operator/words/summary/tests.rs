@@ -275,7 +275,7 @@ fn the_nodes_that_a_gateway_depends_on_are_named_and_not_to_be_stopped() {
 #[test]
 fn travellers_whom_no_node_has_served_are_the_title() {
     let mut status = well(3);
-    (status.bookings, status.has_unserved) = (Bookings::Unknown, true);
+    (status.bookings, status.unserved.by_nodes) = (Bookings::Unknown, true);
 
     let [title, _, explanation, _] = told(&status);
     assert_eq!(title, "No node has served the last travellers.");
