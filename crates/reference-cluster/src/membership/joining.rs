@@ -1,5 +1,6 @@
 //! A node's own part: it founds the cluster or asks to be admitted, and reports a new address.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::time::Duration;
 
@@ -66,7 +67,14 @@ async fn try_to_join(app: &App, founders: Founders) -> Result<(), NodeError> {
                 app.peers.membership.wait_for(Phase::Undecided(waiting));
                 return Ok(());
             }
-            Decision::Join => begin_as_replacement(app).await?,
+            Decision::Join => {
+                let left_out = members_left_out(app, &answers);
+                if !left_out.is_empty() {
+                    app.peers.membership.wait_for(Phase::Undecided(Waiting::Peers(left_out)));
+                    return Ok(());
+                }
+                begin_as_replacement(app).await?;
+            }
         }
     }
 
@@ -80,6 +88,17 @@ async fn try_to_join(app: &App, founders: Founders) -> Result<(), NodeError> {
     };
     app.peers.membership.wait_for(Phase::Joining(waiting));
     Ok(())
+}
+
+/// Returns the members that the others name, and `--peers` does not. This node could neither vote for them nor get their votes.
+fn members_left_out(app: &Node, answers: &BTreeMap<NodeId, Answer>) -> Vec<NodeId> {
+    let mut members = BTreeSet::new();
+    for answer in answers.values() {
+        if let Answer::Report(report) = answer {
+            members.extend(report.members.nodes().map(|(id, _)| *id));
+        }
+    }
+    members.into_iter().filter(|member| app.peers.ids().all(|id| id != *member)).collect()
 }
 
 /// The others ignore broadcasts from an earlier start than one that they know, and the count of starts was lost with the

@@ -61,6 +61,8 @@ pub(crate) enum Waiting {
     Upgrade(NodeId),
     #[error("the log, which the leader sends to the node at {0}")]
     Log(String),
+    #[error("a restart with {} in --peers, which the cluster has too", named(.0))]
+    Peers(Vec<NodeId>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

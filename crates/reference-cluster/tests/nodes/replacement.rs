@@ -108,6 +108,17 @@ async fn members_that_are_left_out_of_the_peers_are_still_reported_and_still_vot
     assert_eq!(Vec::from_iter(view["peers"].as_array().unwrap().iter().map(|peer| &peer["url"])), [&urls[1], &urls[2]]);
 }
 
+/// Regression test: two replacements knew only the third node, and "one may fail" although they could not elect each other.
+#[tokio::test]
+async fn an_empty_node_whose_peers_lack_a_member_does_not_join_and_names_it() {
+    let site = Site::start(ClusterOptions::default()).await;
+    let urls = site.cluster.urls();
+    site.cluster.kill(1).unwrap();
+    let _new = start_node(site.folder.path(), "empty", 1, &urls[..2], &[]);
+
+    until_it_waits_for(&urls[1], "a restart with node 2 in --peers").await;
+}
+
 /// Regression test: the leader panicked when a follower's log had become shorter.
 #[tokio::test]
 async fn a_follower_with_an_empty_disk_rejoins_and_the_leader_stays() {
