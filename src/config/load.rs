@@ -21,7 +21,7 @@ const ASKED_EARLY: &str = "configAnswer";
 /// The one in which it stores the promise of the service worker's copy.
 const STORED: &str = "configStored";
 /// Timeout of one request, including the body. Equal to that of an attempt at a node (`requestTimeoutMs`).
-const ANSWER_WITHIN: Duration = Duration::from_secs(5);
+pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// The pauses before the second and later requests, in milliseconds. A server that is being restarted is back within
 /// seconds, and users who wait longer want to know why.
 const PAUSES_MS: [u32; 3] = [300, 1_000, 2_500];

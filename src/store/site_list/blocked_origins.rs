@@ -5,16 +5,20 @@ use failover::NodeUrl;
 use js_sys::Reflect;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use web_sys::Event;
+use web_sys::{Event, RequestCache};
 
 use super::{change, use_nodes};
 use crate::api_service::ApiService;
-use crate::config::load::{LoadError, read_again};
+use crate::api_service::browser::own_file;
+use crate::config::load::ANSWER_WITHIN;
 use crate::config::topology;
 use crate::i18n::config::config_text;
 use crate::store::notice::NoticeStore;
 use crate::store::settings::SettingsStore;
 use crate::store::site_copy::reload_page;
+
+/// The service worker passes this address on.
+const PAGE_FROM_HOST: &str = "/?from-host";
 
 /// The servers that the site lists at one moment.
 struct Servers {
@@ -57,9 +61,9 @@ pub(crate) fn offer_reload(notices: NoticeStore) {
 fn offer_reload_with(text: &'static str, notices: NoticeStore) {
     notices.error_with_action(text, config_text().reload, move || {
         spawn_local(async move {
-            match read_again().await {
-                Err(LoadError::Unavailable(_)) => offer_reload_with(config_text().host_gone_not_reloaded, notices),
-                Ok(_) | Err(LoadError::Refused(_)) => reload_page(),
+            match own_file(PAGE_FROM_HOST, None, RequestCache::NoStore, ANSWER_WITHIN).await {
+                Some((200..=299, _)) => reload_page(),
+                _ => offer_reload_with(config_text().host_gone_not_reloaded, notices),
             }
         });
     });
