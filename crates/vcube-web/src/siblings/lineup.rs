@@ -114,8 +114,9 @@ impl Lineup {
         let count = self.ranks.len();
         let has_same_addresses = self.addresses == other.addresses;
         // A gateway that reaches no node may remember what was at these addresses before the cluster was recreated.
-        if has_same_addresses && (self.reaches_node == Some(false) || other.reaches_node == Some(false)) {
-            return if self.ranks == other.ranks { Agreement::Same } else { Agreement::OtherOrder };
+        let is_either_blind = self.reaches_node == Some(false) || other.reaches_node == Some(false);
+        if is_either_blind && has_same_addresses && self.ranks == other.ranks {
+            return Agreement::Same;
         }
 
         let (own_ids, other_ids) = (self.known_ids(), other.known_ids());
@@ -241,6 +242,7 @@ mod tests {
             ("a=2 b=1", Same),
             ("x=test/1 y=test/2", OtherNodes),
             ("b=2 a=1", OtherOrder),
+            ("b=1 a=2", Same),
             ("a=1 d=4", OtherNodes),
         ];
         for (remembered, expected) in cases {
