@@ -316,8 +316,8 @@ impl Driver {
                 let agreeing = self.state.read_value().records.listing(&topology::gateway_keys());
                 let answer = gateways::ask_about_others(&self.operator.gateways.get(), &agreeing).await;
                 still_current()?;
-                let reach = self.state.read_value().records.reach();
-                publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer, &reach));
+                let trouble = self.operator.gateways.get().after_report(&answer, &self.state.read_value().records);
+                publish(self.operator.gateways, trouble);
             }
             Task::LostGateways => api.client().probe_unreachable_gateways(),
             Task::Absences => {

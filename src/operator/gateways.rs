@@ -10,7 +10,7 @@ use monitor::Status;
 use serde_json::Value;
 use status_record::Incident;
 
-use super::records::ANSWER_WITHIN;
+use super::records::{ANSWER_WITHIN, Records};
 use super::severity::Severity;
 use crate::api_service::browser::gateway_report;
 use crate::api_service::failover::Check;
@@ -40,6 +40,8 @@ pub(crate) struct GatewayTrouble {
     pub with_other_nodes: Vec<String>,
     /// Those of them that may mean other machines by the same keys. The rest only lack nodes, or have further ones.
     pub dissenting: Vec<String>,
+    /// The editions of their records when the lists were last compared. These change with a restart, and with a list.
+    pub editions: Vec<Option<u64>>,
     /// The last request for their records has brought none.
     pub unread: Vec<String>,
     /// The site has several, and one of them keeps no record.
@@ -66,6 +68,23 @@ impl GatewayTrouble {
         let mut without_nodes = self.reported_without_nodes.clone();
         without_nodes.retain(|origin| reach.get(origin) != Some(&true));
         Self { without_nodes, ..self }
+    }
+
+    /// Returns what is known after a gateway's `answer` about the others.
+    pub(super) fn after_report(&self, answer: &Value, records: &Records) -> Self {
+        trouble_after(self.clone(), answer, &records.reach()).with_open_disputes(self, answer, records.editions())
+    }
+
+    /// Returns it with the disputes from `before` about the gateways that `answer` could not compare. They hold until any gateway
+    /// shows other `editions`, because the record of such a gateway, and its way to the nodes, are as wrong as they were.
+    fn with_open_disputes(mut self, before: &Self, answer: &Value, editions: Vec<Option<u64>>) -> Self {
+        let gateways = answer["gateways"].as_array().into_iter().flatten();
+        let lost = gateways.filter(|gateway| gateway["state"] == "lost" && editions == before.editions);
+        for origin in lost.filter_map(|gateway| gateway["origin"].as_str()) {
+            self.with_other_nodes.extend(before.with_other_nodes.iter().find(|known| *known == origin).cloned());
+            self.dissenting.extend(before.dissenting.iter().find(|known| *known == origin).cloned());
+        }
+        Self { editions, ..self }
     }
 
     /// Returns those whose records do not load, although this browser reaches them.
@@ -104,7 +123,7 @@ pub(super) async fn ask_about_others(known: &GatewayTrouble, agreeing: &[String]
 
 /// Returns what is known after such an `answer`. Where it says nothing about a gateway, the `reach` in that one's record counts.
 /// Without either, what was known stays.
-pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTreeMap<String, bool>) -> GatewayTrouble {
+fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTreeMap<String, bool>) -> GatewayTrouble {
     let Some(gateways) = answer["gateways"].as_array() else {
         let unknown = known.without_nodes.iter().filter(|origin| !reach.contains_key(*origin));
         let blind = reach.iter().filter(|(_, reaches_node)| !**reaches_node).map(|(origin, _)| origin);
@@ -209,6 +228,24 @@ mod tests {
             cases.map(|known| trouble_after(known, &answer, &BTreeMap::new()).hides_needs()),
             [true, true, true, false]
         );
+    }
+
+    /// Regression test: when a gateway with two nodes swapped was stopped, its record took 35 s from the outage of one of them.
+    #[test]
+    fn a_gateway_that_is_lost_goes_on_listing_other_nodes_until_one_has_restarted_or_changed_its_list() {
+        let disputed = |reports: [(&str, &str, u64); 2]| {
+            let trouble = reports.iter().fold(GatewayTrouble::default(), |before, (state, machines, edition)| {
+                let answer = json!({ "gateways": [{ "origin": "b", "state": state, "machines": machines }] });
+                let now = trouble_after(before.clone(), &answer, &BTreeMap::new());
+                now.with_open_disputes(&before, &answer, vec![Some(1), Some(*edition)])
+            });
+            (trouble.with_other_nodes.len(), trouble.dissenting.len())
+        };
+        let swapped = ("up", "other_order", 1);
+        assert_eq!(disputed([swapped, ("lost", "unknown", 1)]), (1, 1));
+        assert_eq!(disputed([swapped, ("lost", "unknown", 2)]), (0, 0));
+        assert_eq!(disputed([swapped, ("up", "unknown", 1)]), (0, 0));
+        assert_eq!(disputed([("up", "same", 1), ("lost", "unknown", 1)]), (0, 0));
     }
 
     #[test]

@@ -91,6 +91,11 @@ impl Records {
         self.current().filter_map(|(origin, page)| Some((origin.clone(), page.reaches_node?))).collect()
     }
 
+    /// Returns the edition of each record as it was last loaded.
+    pub fn editions(&self) -> Vec<Option<u64>> {
+        self.0.iter().map(|record| Some(record.replica.as_ref()?.page().edition)).collect()
+    }
+
     /// Returns the origins of those that are about the nodes with these `keys`, which the `config.json` of a web server may lack.
     pub fn listing(&self, keys: &[String]) -> Vec<String> {
         let agreeing = self.current().filter(|(_, page)| keys.is_empty() || page.keys == keys);
