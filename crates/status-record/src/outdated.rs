@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::incident::{STOPS, TOLERANCE_MS, Topic};
-use crate::witness::{Witness, widened};
+use crate::witness::{Run, Witness, widened};
 use crate::{Incident, Kind, OPEN, Spans};
 
 /// The kinds that a gateway has from the word of the nodes, and not from its own requests.
@@ -24,7 +24,7 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
     let topics: BTreeSet<Topic> =
         failover::sort::collect(recorded.filter(|topic| REPORTED.contains(&topic.0)).cloned());
     for topic in topics {
-        let blind: Vec<Spans> = witnesses.iter().map(|witness| blind_times(witness, &topic)).collect();
+        let blind: Vec<Spans> = witnesses.iter().map(|witness| blind_times(witness, &topic, witnesses)).collect();
         let denials = witnesses.iter().zip(&blind).flat_map(|(witness, blind)| denials_of(witness, &topic, blind));
         let denied: Spans = denials.collect();
 
@@ -60,7 +60,7 @@ fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Span
     outdated.into_iter().collect()
 }
 
-fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
+fn blind_times(witness: &Witness, (kind, nodes): &Topic, all: &[Witness]) -> Spans {
     // That a node is unreachable is the word of the others.
     let speakers = if *kind == Kind::Unreachable { &[] } else { &nodes[..] };
     let hiding = HIDING
@@ -80,9 +80,21 @@ fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
         // It takes a listed member for an unlisted one while its address for that leads to another cluster.
         let astray = witness.incidents.values().flatten().filter(|one| one.kind == Kind::Misconfigured);
         blind.extend(astray.map(Incident::span));
+        blind.extend(runs_with_shorter_list(witness, all));
     }
 
     let watching = witness.runs.iter().filter(|run| run.watches(nodes));
     blind.extend(watching.map(|run| run.span.clone()).collect::<Spans>().gaps(0..OPEN));
     blind.into_iter().collect()
+}
+
+/// Returns the runs in which a gateway has missed an unlisted member, and another one has listed a node that it has not.
+fn runs_with_shorter_list(witness: &Witness, all: &[Witness]) -> Vec<Range<u64>> {
+    let missed: Spans = witness.times_of(&(Kind::UnlistedDown, Vec::new())).collect();
+    let is_shorter = |run: &&Run| {
+        let mut others = all.iter().flat_map(|other| &other.runs).filter(|other| !other.nodes.is_subset(&run.nodes));
+        others.any(|other| other.span.start < run.span.end && run.span.start < other.span.end)
+    };
+    let runs = witness.runs.iter().filter(|run| missed.overlaps(run.span.clone()));
+    runs.filter(is_shorter).map(|run| run.span.clone()).collect()
 }

@@ -134,6 +134,15 @@ fn a_gateway_whose_address_for_a_node_leads_to_another_cluster_neither_refutes_i
     assert_eq!(found(UnlistedDown, &[(Watched, 300, NOW)]), [(UnlistedDown, 104, 200)], "nobody else has watched");
 }
 
+/// Regression test: once a short list had been corrected, a node's outage was listed a second time, as that of an unlisted member.
+#[test]
+fn a_member_is_not_unlisted_on_the_word_of_a_gateway_that_has_had_a_shorter_list() {
+    let mut corrected = of_three_nodes(page(&[(Watched, 1, 120), (UnlistedDown, 104, 120), (Watched, 120, NOW)], 0));
+    corrected.ended[0].nodes = vec![0, 2];
+    let all = facts(&[&of_page(corrected), &of_page(of_three_nodes(page(&[ALWAYS, (Down, 100, 136)], 0)))]);
+    assert!(all.iter().all(|fact| fact.0 != UnlistedDown), "{all:?}");
+}
+
 /// Regression test: a second maintenance of 1 s was listed.
 #[test]
 fn a_maintenance_that_a_gateway_has_only_remembered_at_its_start_is_not_listed() {

@@ -78,6 +78,8 @@ impl Log {
             let (one, other) = (one.min(other), one.max(other));
             Some((Key::Link(one, other), of_link(one, other, nodes)))
         };
+        // A member that has joined the list may still be down. One that has not is logged again.
+        self.others.remove(&Key::UnlistedDown);
         self.others = std::mem::take(&mut self.others).into_iter().filter_map(moved).collect();
         self.listed = addresses().cloned().collect();
     }
