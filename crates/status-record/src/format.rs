@@ -106,7 +106,7 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// Travellers may have gone unserved meanwhile. Earlier versions do not say.
+    /// Only in entries of some earlier versions: the same as an entry of [`Kind::Doubt`] for this time.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub doubted: bool,
     /// Of a stop, failing bookings or a lost gateway: when bookings have succeeded and failed. Earlier versions do not say.
@@ -144,7 +144,7 @@ impl Entry {
             cause: incident.cause.clone(),
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
-            doubted: incident.impact == Impact::Doubted,
+            doubted: false,
             timeline: incident.timeline.clone(),
             reads: incident.reads.clone(),
             booked_after_ms: incident.booked_after_ms,
@@ -165,7 +165,7 @@ impl Entry {
             is_refuted: self.refuted,
             is_probed: self.probed,
             failed_attempts: self.failed,
-            impact: Impact::of(self.booked, self.doubted),
+            impact: Impact::of(self.booked),
             timeline: self.timeline.clone(),
             reads: self.reads.clone(),
             booked_after_ms: self.booked_after_ms,

@@ -34,6 +34,8 @@ pub struct History {
     pub stand_ins: Vec<Reliance>,
     /// By the word of any gateway that answers.
     pub unserved: UnservedVisitors,
+    /// When any gateway has doubted that travellers were served.
+    pub doubts: Spans,
     /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
     pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
@@ -117,6 +119,7 @@ impl History {
             relied_on,
             stand_ins,
             unserved: current_pages.map(|page| page.unserved).fold(UnservedVisitors::default(), UnservedVisitors::or),
+            doubts: witnesses.iter().flat_map(|witness| witness.doubts.iter()).collect(),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             unheard_since: witnesses.iter().map(|witness| witness.heard_at).max().filter(|_| are_all_lost),
@@ -148,7 +151,7 @@ impl History {
 
         forget_returned_nodes(&mut history.incidents);
         end_unreachability_with_death(&mut history.incidents);
-        let unserved = self.times_without_sound_node();
+        let unserved = self.times_without_sound_node().into_iter().chain(self.doubts.iter()).collect();
         judge_impact(&mut history.incidents, self.began(), &unserved);
         failover::sort::by_key(&mut history.incidents, |one| Reverse(one.began));
         history
@@ -377,7 +380,7 @@ fn judge_impact(all: &mut [Incident], record_began: Option<u64>, unserved: &Span
             Kind::Network | Kind::Unwatched => Impact::Unsaid,
             _ if has_ended_in_gap || was_blind || unwatched.overlaps(one.span()) => Impact::PartlyWatched,
             _ if one.is_open() || stops.overlaps(one.span()) || unserved.overlaps(one.span()) => Impact::Unsaid,
-            _ if matches!(one.impact, Impact::Continued | Impact::Doubted) => one.impact,
+            _ if one.impact == Impact::Continued => one.impact,
             _ => Impact::NoStopSeen,
         };
     }

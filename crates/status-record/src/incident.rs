@@ -25,6 +25,8 @@ pub enum Kind {
     Unreported,
     /// A gateway could not check some node, because its own machine had no socket left.
     Unchecked,
+    /// A gateway doubted that travellers were served, which was not enough for a stop or failing bookings.
+    Doubt,
     Stopped,
     FailingBookings,
     Down,
@@ -94,7 +96,7 @@ impl Kind {
 
     /// Returns whether it is listed for operators. The others only say what a gateway has watched.
     pub const fn is_listed(self) -> bool {
-        !matches!(self, Self::Watched | Self::Leader | Self::Unreported | Self::Unchecked | Self::Unknown)
+        !matches!(self, Self::Watched | Self::Leader | Self::Unreported | Self::Unchecked | Self::Doubt | Self::Unknown)
     }
 
     pub const fn is_of_bookings(self) -> bool {
@@ -220,24 +222,18 @@ pub struct Period {
 /// What is known about bookings during an incident.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Impact {
-    /// It is too early to say, a stop has an incident of its own, or no node was sound for some of its time.
+    /// It is too early to say, a stop has an incident of its own, or travellers may have gone unserved for some of its time.
     #[default]
     Unsaid,
     PartlyWatched,
     NoStopSeen,
     /// A gateway has seen a booking succeed.
     Continued,
-    /// Travellers may have gone unserved in it, whatever has succeeded before or after.
-    Doubted,
 }
 
 impl Impact {
-    pub(crate) const fn of(has_booked: bool, is_doubted: bool) -> Self {
-        match (has_booked, is_doubted) {
-            (_, true) => Self::Doubted,
-            (true, false) => Self::Continued,
-            (false, false) => Self::Unsaid,
-        }
+    pub(crate) const fn of(has_booked: bool) -> Self {
+        if has_booked { Self::Continued } else { Self::Unsaid }
     }
 }
 

@@ -32,7 +32,6 @@
 mod cause;
 mod clock;
 mod disproof;
-mod doubts;
 mod format;
 mod history;
 mod incident;

@@ -136,7 +136,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         is_time_uncertain: is_time_uncertain(&span, accounts),
         failed_attempts: failed().flatten().fold(0, u32::saturating_add),
         has_uncounted_attempts: failed().any(|count| count.is_none()),
-        impact: Impact::of(has_booked, accounts.iter().any(|one| one.impact == Impact::Doubted)),
+        impact: Impact::of(has_booked),
         cause: cause(best, accounts, &current),
         is_refuted: false,
         is_probed: current.iter().all(|one| one.is_probed),

@@ -12,7 +12,6 @@ use monitor::{
 };
 
 use crate::cause::name_of;
-use crate::doubts::Doubts;
 use crate::incident::Topic;
 use crate::recent::Recent;
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -26,6 +25,9 @@ const UNDER_WAY_MS: u64 = 1_000;
 const END_SHOWS_WITHIN_MS: u64 = 2_000;
 /// A booking may succeed this long before the checks see that a stop is over, because they may wait for a timeout first.
 pub(crate) const STOP_CLEARS_WITHIN_MS: u64 = 6_000;
+
+/// Doubts that are less than this apart are one. Any visitor can raise them, and must not crowd the incidents out of the record.
+const DOUBTS_JOIN_WITHIN_MS: u64 = 300_000;
 
 /// What an observer knows at one moment.
 pub struct Moment<'a> {
@@ -85,7 +87,8 @@ pub struct Recorder {
     open: BTreeMap<Topic, Open>,
     recent: Recent,
     recent_reads: ByRead<Recent>,
-    doubts: Doubts,
+    /// Since when bookings cannot be confirmed, although nodes answer.
+    unconfirmed_since: Option<Timestamp>,
 }
 
 #[derive(Debug, Default)]
@@ -137,7 +140,6 @@ impl Recorder {
     pub fn correct(&mut self, by_ms: i64) {
         self.began_ms = self.began_ms.saturating_add_signed(by_ms);
         self.recent.correct(by_ms);
-        self.doubts.correct(by_ms);
         for read in Read::ALL {
             self.recent_reads[read].correct(by_ms);
         }
@@ -153,9 +155,11 @@ impl Recorder {
 
     /// Returns the incidents that have ended, followed by those that have begun or changed.
     pub fn update(&mut self, moment: &Moment<'_>) -> Vec<Incident> {
+        let is_unconfirmed = moment.status.are_bookings_in_doubt() && moment.status.answering() > 0;
+        self.unconfirmed_since = is_unconfirmed.then(|| self.unconfirmed_since.unwrap_or(moment.now));
+
         let mut found = self.find(moment);
         let positions = Positions::of(moment.keys);
-        self.doubts.note(moment.status, moment.now_ms);
         moment.note_in_recent(&mut self.recent, moment.attempts.unwrap_or_default());
         for read in Read::ALL {
             moment.note_in_recent(&mut self.recent_reads[read], moment.reads.unwrap_or_default()[read]);
@@ -175,7 +179,7 @@ impl Recorder {
                         found.insert(topic, new);
                         continue;
                     }
-                    open.continue_with(new, &self.doubts, moment);
+                    open.continue_with(new, moment);
                 }
                 None => {
                     if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {
@@ -218,13 +222,22 @@ impl Recorder {
             all.insert(found.incident.topic(), found);
         }
 
-        for mut incident in moment.conditions.iter().cloned() {
+        for mut incident in moment.conditions.iter().cloned().chain(self.doubt(moment)) {
             if incident.began < self.began_ms + FIRST_LOOK_MS {
                 incident.began = self.began_ms;
             }
             all.insert(incident.topic(), Found { incident, cleared: None, may_begin: true });
         }
         all
+    }
+
+    /// Returns a gateway's doubt that travellers are served. Bookings that cannot be confirmed raise one if that outlasts an election.
+    fn doubt(&self, moment: &Moment<'_>) -> Option<Incident> {
+        moment.attempts?;
+        let unconfirmed_since = self.unconfirmed_since.map(|since| moment.ms(since));
+        let outlasts_election = unconfirmed_since.is_some_and(|since| since + FINDS_ALL_WITHIN_MS <= moment.now_ms);
+        let is_in_doubt = moment.status.unserved.is_any() || outlasts_election;
+        is_in_doubt.then(|| Incident::new(Kind::Doubt, Vec::new(), unconfirmed_since.unwrap_or(moment.now_ms)))
     }
 
     fn incident_of(&self, problem: &Problem, moment: &Moment<'_>) -> Incident {
@@ -277,6 +290,11 @@ impl Recorder {
         let nodes = positions.of_subject(&open.incident);
         if nodes.len() < subject.len() && !kind.is_of_cluster() && *kind != Kind::Gateway {
             return Some((moment.now_ms, Some(End::Removed)));
+        }
+
+        if *kind == Kind::Doubt {
+            let cleared = *open.cleared.get_or_insert(moment.now_ms);
+            return (cleared + DOUBTS_JOIN_WITHIN_MS <= moment.now_ms).then_some((cleared, None));
         }
 
         let Some(key) = kind.problem(&nodes) else {
@@ -357,7 +375,7 @@ impl Open {
         (is_next_maintenance || has_other_clock).then_some(new.began)
     }
 
-    fn continue_with(&mut self, found: Found, doubts: &Doubts, moment: &Moment<'_>) {
+    fn continue_with(&mut self, found: Found, moment: &Moment<'_>) {
         // One that is carried over a gap, and is clearing at once, has ended unseen.
         self.is_in_sight |= found.cleared.is_none();
         let was_inherited = std::mem::take(&mut self.is_inherited);
@@ -399,13 +417,6 @@ impl Open {
 
         let is_in_spite_of = known.kind.is_listed() && known.kind != Kind::FailingBookings && found.cleared.is_none();
         if !is_in_spite_of {
-            return;
-        }
-
-        if !known.kind.is_of_bookings() && !known.is_refuted && doubts.has_any_since(known.began) {
-            known.impact = Impact::Doubted;
-        }
-        if known.impact == Impact::Doubted {
             return;
         }
 

@@ -167,7 +167,10 @@ impl Replica {
         };
 
         let Page { notable, ended, open, .. } = &self.page;
-        notable.iter().rev().chain(ended).chain(open).map(incident).collect()
+        let entries = || notable.iter().rev().chain(ended).chain(open);
+        let doubt =
+            |entry: &Entry| Incident { ended: entry.ended, ..Incident::new(Kind::Doubt, Vec::new(), entry.began) };
+        entries().filter(|entry| entry.doubted).map(doubt).chain(entries().map(incident)).collect()
     }
 
     /// Returns each machine that has told the gateway its id in the cluster, with that id.
@@ -214,8 +217,10 @@ impl Replica {
         Some(self.page.notable.get(MOST_NOTABLE - 1)?.began.min(self.complete_from()?))
     }
 
-    /// Returns the time from which no entry is missing.
+    /// Returns the time from which no entry is missing. A doubt gets its place among them minutes after its end.
     pub(crate) fn complete_from(&self) -> Option<u64> {
-        self.page.ended.first().filter(|_| self.page.has_earlier)?.ended
+        let ended = &self.page.ended;
+        let first = ended.iter().find(|entry| entry.kind != Kind::Doubt).or(ended.last());
+        first.filter(|_| self.page.has_earlier)?.ended
     }
 }

@@ -41,6 +41,8 @@ pub(crate) struct Witness {
     pub unreported: Vec<Incident>,
     /// When it has run without being able to check the nodes.
     pub unchecked: Spans,
+    /// When it has doubted that travellers were served.
+    pub doubts: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
     pub attentive_now: Spans,
     /// Its runs that were too short to find every problem, or still are.
@@ -93,6 +95,7 @@ impl Witness {
             .without(&unchecked);
         let attentive_now = times(&|run| has_looked(run) && run.is_open()).without(&unchecked);
         let short_runs = times(&|run| !has_looked(run));
+        let doubts = others.iter().filter(|one| one.kind == Kind::Doubt).map(Incident::span).collect();
         let led: Spans = others.iter().filter(|one| one.kind == Kind::Leader).map(Incident::span).collect();
         let reign = others.iter().find(|one| one.kind == Kind::Leader && one.is_open());
         let leader = reign.and_then(|reign| reign.subject.first()).cloned();
@@ -124,6 +127,7 @@ impl Witness {
             leader,
             unreported,
             unchecked,
+            doubts,
             attentive_now,
             short_runs,
         };

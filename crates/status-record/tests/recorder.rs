@@ -3,7 +3,7 @@
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
     Attempts, Bookings, Contact, Elsewhere, Failing, FailsAt, Fault, Key, Monitor, NodeFacts, Observation, PeerReport,
-    Problem, Reply, Sight, Status,
+    Problem, Reply, Sight, Status, UnservedVisitors,
 };
 use serde_json::json;
 use status_record::{Agreement, End, Entry, Impact, Incident, Kind, Moment, Recorder};
@@ -180,8 +180,6 @@ const fn problem(key: Key, fault: Fault, since: u64) -> Problem {
 }
 
 const DOWN: Problem = problem(Key::Absent(1), Fault::Down(None), 20);
-const CUT: Problem = problem(Key::Link(0, 1), Fault::LinkCut { is_one_way: false }, 20);
-const UNLISTED: Problem = problem(Key::UnlistedDown, Fault::UnlistedDown { count: 1 }, 20);
 const STOPPED: Problem = problem(Key::Stopped, Fault::Stopped, 20);
 const FAILING: Problem =
     problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20, at: FailsAt::Booking }, 20);
@@ -285,50 +283,42 @@ fn bookings_have_continued_only_if_one_was_made_while_the_problem_of_a_node_last
     }
 }
 
+/// Returns the seconds in which the doubts among these incidents began and ended.
+fn doubts(changed: &[Incident]) -> Vec<(u64, Option<u64>)> {
+    let doubts = changed.iter().filter(|one| one.kind == Kind::Doubt);
+    doubts.map(|one| (one.began / 1_000, one.ended.map(|at| at / 1_000))).collect()
+}
+
 /// Regression test: "bookings continued" stood beside 41 s in which a full gateway had turned everybody away.
 #[test]
-fn bookings_have_not_continued_if_travellers_went_unserved_for_a_part_of_the_time() {
-    for (problem, is_by_gateway) in [(DOWN, false), (DOWN, true), (CUT, false), (UNLISTED, false)] {
+fn the_time_in_which_travellers_go_unserved_is_recorded_as_a_doubt() {
+    for (by_nodes, by_gateway) in [(true, false), (false, true)] {
         let mut gateway = Gateway::new();
-        gateway.at(21, &[problem], 0);
-        for (at, is_in_doubt) in [(24, false), (30, true), (40, false)] {
-            gateway.booked = Some(at - 2);
-            gateway.status.unserved.by_nodes = is_in_doubt && !is_by_gateway;
-            gateway.status.unserved.by_gateway = is_in_doubt && is_by_gateway;
-            gateway.at(at, &[problem], 0);
-        }
-        assert_eq!(gateway.at(41, &[], 0)[0].impact, Impact::Doubted, "{problem:?}");
+        gateway.status.unserved = UnservedVisitors { by_nodes, by_gateway };
+        assert_eq!(doubts(&gateway.at(30, &[], 0)), [(30, None)]);
+
+        gateway.status.unserved = UnservedVisitors::default();
+        assert_eq!([40, 340].map(|at| doubts(&gateway.at(at, &[], 0))), [vec![], vec![(30, Some(40))]]);
     }
 }
 
-/// Regression test: an unstable node was listed from its first crash on, with "bookings continued" over 42 s without a booking.
 #[test]
-fn an_incident_that_is_dated_back_includes_the_doubts_since_its_beginning_and_no_earlier_ones() {
-    for (in_doubt_at, impact) in [(18, Impact::Continued), (30, Impact::Doubted)] {
-        let mut gateway = Gateway::new();
-        gateway.status.unserved.by_nodes = true;
-        gateway.at(in_doubt_at, &[], 0);
-
-        (gateway.status.unserved.by_nodes, gateway.booked) = (false, Some(58));
-        for at in [60, 61] {
-            gateway.at(at, &[CUT], 0);
-        }
-        assert_eq!(gateway.at(62, &[], 0)[0].impact, impact);
+fn doubts_that_come_every_minute_for_an_hour_are_one_entry() {
+    let mut gateway = Gateway::new();
+    let mut changed = Vec::new();
+    for at in (30..4_000).step_by(30) {
+        gateway.status.unserved.by_gateway = at % 60 == 30 && at < 3_600;
+        changed.extend(gateway.at(at, &[], 0));
     }
+    assert_eq!(doubts(&changed), [(30, None), (30, Some(3_600))]);
 }
 
 /// Regression test: "bookings continued" stood beside 35 s without a majority, which an older node had kept from being found.
 #[test]
-fn bookings_have_not_continued_if_they_could_not_be_confirmed_for_longer_than_an_election_takes() {
-    for (until, impact) in [(36, Impact::Continued), (42, Impact::Doubted)] {
-        let mut gateway = Gateway::new();
-        (gateway.booked, gateway.status.reports_quorum) = (Some(22), true);
-        for (at, bookings) in [(24, Bookings::Yes), (30, Bookings::Unknown), (until, Bookings::Unknown)] {
-            gateway.status.bookings = bookings;
-            gateway.at(at, &[DOWN], 0);
-        }
-        assert_eq!(gateway.at(43, &[], 0)[0].impact, impact);
-    }
+fn bookings_that_cannot_be_confirmed_are_a_doubt_if_that_lasts_longer_than_an_election() {
+    let mut gateway = Gateway::new();
+    (gateway.status.bookings, gateway.status.reports_quorum) = (Bookings::Unknown, true);
+    assert_eq!([30, 36, 42].map(|at| doubts(&gateway.at(at, &[DOWN], 0))), [vec![], vec![], vec![(30, None)]]);
 }
 
 #[test]

@@ -43,9 +43,20 @@ fn bookings_have_continued_only_if_one_succeeded_and_there_was_neither_a_stop_no
     assert_eq!(impacts, [Impact::PartlyWatched, Impact::Unsaid, Impact::Continued, Impact::NoStopSeen]);
 }
 
+/// Regression test: a cut, a lost gateway and an unstable node each had "bookings continued" over 42 s without a booking.
+#[test]
+fn bookings_have_not_continued_in_any_incident_during_which_any_gateway_has_doubted_them() {
+    for (doubt, impact) in [((Doubt, 150, 190), Impact::Continued), ((Doubt, 230, 270), Impact::Unsaid)] {
+        let mut page = page(&[(Down, 200, 300), (Watched, 100, NOW)], 0);
+        page.ended.iter_mut().for_each(|entry| entry.booked = true);
+        let all = history(&[&of_page(of_three_nodes(page)), &gateway(&[doubt])]).with_browser(&[]).incidents;
+        assert_eq!(Vec::from_iter(all.iter().map(|one| (one.kind, one.impact))), [(Down, impact)]);
+    }
+}
+
 /// Regression test: the gateways restarted in an outage and then refused everybody, and "bookings continued".
 #[test]
-fn bookings_have_not_continued_if_a_later_run_or_another_gateway_has_doubted_them() {
+fn an_entry_that_an_earlier_version_has_marked_as_doubted_counts_as_a_doubt() {
     let record = |facts: &[Fact], doubted_from: u64| {
         let mut page = page(facts, 0);
         for entry in page.ended.iter_mut().filter(|entry| entry.kind == Down) {
@@ -60,8 +71,8 @@ fn bookings_have_not_continued_if_a_later_run_or_another_gateway_has_doubted_the
     let whole = [(Down, 200, 300), (Watched, 100, NOW)];
     let restarted = [(Watched, 100, 250), (Down, 200, 250), (Down, 250, 300), (Watched, 250, NOW)];
     assert_eq!(impact(&[&record(&restarted, NOW)]), Some(Impact::Continued));
-    assert_eq!(impact(&[&record(&restarted, 250)]), Some(Impact::Doubted));
-    assert_eq!(impact(&[&record(&whole, NOW), &record(&whole, 200)]), Some(Impact::Doubted));
+    assert_eq!(impact(&[&record(&restarted, 250)]), Some(Impact::Unsaid));
+    assert_eq!(impact(&[&record(&whole, NOW), &record(&whole, 200)]), Some(Impact::Unsaid));
 }
 
 #[test]

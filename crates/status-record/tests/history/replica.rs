@@ -3,6 +3,12 @@
 use super::*;
 
 #[test]
+fn the_end_of_a_doubt_does_not_show_from_when_on_a_page_is_complete() {
+    let latest = Page { first: 9, has_earlier: true, ..page(&[(Doubt, 10, 20), (Down, 300, 330)], 0) };
+    assert_eq!(history(&[&of_page(latest)]).complete_from, 330_000);
+}
+
+#[test]
 fn pages_are_joined_unless_they_leave_a_hole_or_are_of_another_edition() {
     let all: Vec<Fact> = (1..10).map(|step| (Down, step * 10, step * 10 + 5)).collect();
     let part = |from: usize, to: usize| Page { first: from as u64, has_earlier: from > 0, ..page(&all[from..to], 0) };

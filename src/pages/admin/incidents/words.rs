@@ -85,7 +85,7 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
         Impact::PartlyWatched => Some(problems().partly_watched),
         Impact::Continued => Some(incidents().continued),
         Impact::NoStopSeen if !is_episode(incident.kind) => Some(problems().no_stop_seen),
-        Impact::NoStopSeen | Impact::Doubted | Impact::Unsaid => None,
+        Impact::NoStopSeen | Impact::Unsaid => None,
     };
     parts.extend(impact.map(str::to_owned));
     parts.extend(incident.may_go_on.then(|| record().may_go_on.to_owned()));
