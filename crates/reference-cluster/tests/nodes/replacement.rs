@@ -102,9 +102,13 @@ async fn members_that_are_left_out_of_the_peers_are_still_reported_and_still_vot
     site.cluster.kill(1).unwrap();
     let _alone = start_node(site.folder.path(), "node-0", 0, &urls[..1], &[]);
 
-    until_it_serves(&urls[2]).await;
-    let admin = login(&site.cluster, 2, "admin").await.at(&urls[0]);
-    let view = admin.get("/api/cluster/view").await.unwrap().value();
+    until_it_serves(&urls[0]).await;
+    until("node 2 to form a majority with it", async || {
+        let (own, other) = (health(&urls[0]).await, health(&urls[2]).await);
+        own["leaderId"].is_u64() && own["leaderId"] != 1 && own["leaderId"] == other["leaderId"]
+    })
+    .await;
+    let view = Client::new(&urls[0]).unwrap().get("/api/cluster/view").await.unwrap().value();
     assert_eq!(Vec::from_iter(view["peers"].as_array().unwrap().iter().map(|peer| &peer["url"])), [&urls[1], &urls[2]]);
 }
 
