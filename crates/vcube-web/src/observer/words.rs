@@ -454,6 +454,16 @@ mod tests {
         assert_eq!(cut(0, 1, "Nice=http://c Lyon=http://b Metz=http://d"), [Key::Link(0, 1)]);
     }
 
+    /// Regression test: a member was "resolved" by being added to the list, while it was still down.
+    #[test]
+    fn an_unlisted_member_that_is_down_gets_no_all_clear_when_the_list_changes() {
+        let (mut log, mut before) = (Log::default(), steady(2));
+        before.problems = vec![problem(Key::UnlistedDown, Fault::UnlistedDown { count: 1 })];
+        logged(|| log.follow(&before, &nodes()[..2]));
+
+        assert_eq!(logged(|| log.follow(&steady(3), &nodes())), ["INFO Node Nice (http://c) is up."]);
+    }
+
     #[test]
     fn unlisted_members_are_named_only_if_it_is_known_which_are_down() {
         let mut status = steady(3);
