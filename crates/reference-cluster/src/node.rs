@@ -287,6 +287,7 @@ async fn start(
     ending: watch::Receiver<bool>,
     disk: Disk,
 ) -> Result<App, NodeError> {
+    disk.claim(options.id).await?;
     let identity = disk.identity().await?;
     let config = Config {
         cluster_name: "vcube".into(),

@@ -123,6 +123,26 @@ async fn an_empty_node_whose_peers_lack_a_member_does_not_join_and_names_it() {
     until_it_waits_for(&urls[1], "a restart with node 2 in --peers").await;
 }
 
+#[tokio::test]
+async fn a_node_does_not_start_with_the_data_of_another_and_says_whose_they_are() {
+    let site = Site::start(ClusterOptions::default()).await;
+    let booked = login(&site.cluster, 0, "user").await.book_any(VEHICLE).await.unwrap();
+    let applied = health(&site.cluster.url(0)).await["lastApplied"].as_u64().unwrap();
+    site.cluster.wait_applied(1, applied).await.unwrap();
+    site.cluster.kill(1).unwrap();
+    site.cluster.kill(2).unwrap();
+
+    let mut mistaken = start_node(site.folder.path(), "node-1", 2, &site.cluster.urls(), &[]);
+    let _keeps_it_running = mistaken.stdin.take();
+    let output = mistaken.wait_with_output().await.unwrap();
+    let message = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && message.contains("belongs to node 1. Correct --id or --data"), "{message}");
+
+    site.cluster.restart(1).await.unwrap();
+    until_it_serves(&site.cluster.url(1)).await;
+    assert_eq!(reservations_at(&login(&site.cluster, 1, "user").await, &site.cluster.url(1)).await, [booked.id]);
+}
+
 /// Regression test: the leader panicked when a follower's log had become shorter.
 #[tokio::test]
 async fn a_follower_with_an_empty_disk_rejoins_and_the_leader_stays() {
