@@ -248,6 +248,9 @@ texts! {
         /// The gateways miss it, or it reaches no node. Travellers may still be served there.
         gateway_is_out: Template<1> = t("La passerelle {0} échoue aux contrôles"), t("Gateway {0} fails its checks");
         gateway_was_out: Template<1> = t("La passerelle {0} a échoué aux contrôles"), t("Gateway {0} failed its checks");
+        missed_gateway_advice =
+            "Vérifiez sa machine, son certificat, et son réseau vers les nœuds et les autres passerelles.",
+            "Check its machine, its certificate, and its network to the nodes and the other gateways.";
         /// Only this browser has missed it.
         gateway_is_unusable: Template<1> = t("La passerelle {0} est inutilisable d’ici"), t("Gateway {0} cannot be used from here");
         gateway_was_unusable: Template<1> = t("La passerelle {0} était inutilisable d’ici"), t("Gateway {0} could not be used from here");

@@ -1,23 +1,28 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Notifier, Status};
+use monitor::{GatewayState, Notifier, Status};
+use status_record::Incident;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use super::alert_rules::AlertRules;
 use super::drills::without_simulated;
+use super::gateways::{recorded_outages, state_of};
+use super::words::gateways::gateway_alert_text;
 use super::words::incident::{alert_text, alert_text_in_drill};
 use super::{Operator, browser_ms};
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
+use crate::config::topology;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::store::site_copy;
@@ -139,9 +144,11 @@ impl Alerts {
         watches.into()
     }
 
-    /// Marks the tab's icon while alerts are on and the cluster `has_problem`, until the current owner is cleaned up.
-    pub(super) fn mark_icon_while(self, has_problem: Memo<bool>) {
-        Effect::new(move |_| mark_icon(self.on.get() && has_problem.get()));
+    /// Marks the tab's icon while alerts are on and the cluster or a gateway has a problem, until the current owner is cleaned up.
+    pub(super) fn mark_icon_during_problems(self, operator: Operator) {
+        let of_cluster = operator.select(|status| status.problems.iter().any(|problem| problem.is_confirmed));
+        let of_gateway = Memo::new(move |_| recorded_outages(&operator.history()).any(Incident::is_open));
+        Effect::new(move |_| mark_icon(self.on.get() && (of_cluster.get() || of_gateway.get())));
     }
 
     /// Sends a notification if a problem has begun or ended. Of several tabs, the one that `watches` does. The `notifier` exists
@@ -159,13 +166,19 @@ impl Alerts {
 
         let notifier = notifier.get_or_insert_with(|| Notifier::new(pending_for(api), api.now()));
         let rules = self.rules.get();
-        let alert = notifier.poll(status, rules.grace(), rules.is_quiet(minute_of_day()), api.now());
+        let is_quiet = rules.is_quiet(minute_of_day());
+        let alert = notifier.poll(status, rules.grace(), is_quiet, api.now());
+        let of_gateways = notifier.poll_gateways(&gateway_states(operator), rules.grace(), is_quiet, api.now());
         if !watches {
             return;
         }
 
         keep_pending(api, notifier.is_pending(api.now()));
-        if let Some(text) = alert.map(|alert| words(&alert, status)) {
+        let texts = [
+            alert.map(|alert| words(&alert, status)),
+            of_gateways.map(|alert| gateway_alert_text(&alert, &operator.sources().without_nodes)),
+        ];
+        for text in texts.into_iter().flatten() {
             spawn_local(async move {
                 // The permission may have been revoked meanwhile. Then no notification is wanted.
                 let _ = notify(&text).await;
@@ -188,6 +201,15 @@ impl Alerts {
             }
         });
     }
+}
+
+fn gateway_states(operator: Operator) -> BTreeMap<String, GatewayState> {
+    let (history, sources, now_ms) = (operator.history(), operator.sources(), operator.now_ms());
+    let with_state = |origin: String| {
+        let state = state_of(&origin, &history, &sources, now_ms);
+        (origin, state)
+    };
+    topology::gateways().into_iter().map(with_state).collect()
 }
 
 /// Returns for how long an alert of this browser has been pending.

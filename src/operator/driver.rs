@@ -71,8 +71,7 @@ impl Driver {
 
         operator.interval.follow_other_tabs();
         if let Some((alerts, watches)) = alerts {
-            alerts
-                .mark_icon_while(operator.select(|status| status.problems.iter().any(|problem| problem.is_confirmed)));
+            alerts.mark_icon_during_problems(operator);
             alerts.tell_when_watch_ends(watches);
             driver.keep_incidents(driver.visible);
         }

@@ -27,6 +27,8 @@ pub(crate) struct Sources {
     pub are_asked: bool,
     /// Each gateway's origin, and where it keeps its record; `None` if it does not answer.
     pub gateways: Vec<(String, Option<Storage>)>,
+    /// The origins of those whose records say that they reach no node.
+    pub without_nodes: Vec<String>,
     /// When a booking last succeeded, by the browser's clock.
     pub last_booking_ms: Option<u64>,
 }
@@ -180,6 +182,7 @@ impl Records {
         let sources = Sources {
             are_asked: true,
             gateways: self.0.iter().map(|record| (record.origin.clone(), record.storage())).collect(),
+            without_nodes: self.saying(|page| page.reaches_node == Some(false)),
             last_booking_ms: replicas.iter().filter_map(|replica| replica.last_booking_anywhere()).max(),
         };
         (History::of(&replicas, &machines), sources)

@@ -83,7 +83,7 @@ pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;
 pub use margin::Remainder;
 pub use network::{Consensus, Cut, Network, Partition};
-pub use notifier::{Alert, Notifier};
+pub use notifier::{Alert, GatewayAlert, GatewayState, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Scope, Sight};
 pub use pace::{Attention, Pace};
 pub use policy::{

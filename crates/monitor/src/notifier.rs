@@ -1,11 +1,15 @@
 //! What an operator is told: each problem once when it has outlasted their delay, and once when it is over.
 
+mod gateways;
+
 use std::collections::BTreeMap;
 
 use failover::{Duration, Timestamp};
 
 use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, RECONNECTS_WITHIN, STABLE_AFTER};
 use crate::{Bookings, Contact, Fault, Key, Problem, Status};
+use gateways::Outage;
+pub use gateways::{GatewayAlert, GatewayState};
 
 /// The content of one notification.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,6 +26,8 @@ pub struct Notifier {
     /// For how long an earlier page had held an alert back.
     carried_over: Option<Duration>,
     known: BTreeMap<Key, Known>,
+    /// The outages of gateways, by their origins.
+    outages: BTreeMap<String, Outage>,
     /// When no node answered last, so that nobody could tell which of them were down.
     unwitnessed_at: Option<Timestamp>,
 }
@@ -58,7 +64,13 @@ impl Known {
 impl Notifier {
     /// What is wrong from the start counts as told, unless an earlier page has left an alert `pending_for` some time.
     pub const fn new(pending_for: Option<Duration>, now: Timestamp) -> Self {
-        Self { started: now, carried_over: pending_for, known: BTreeMap::new(), unwitnessed_at: None }
+        Self {
+            started: now,
+            carried_over: pending_for,
+            known: BTreeMap::new(),
+            outages: BTreeMap::new(),
+            unwitnessed_at: None,
+        }
     }
 
     /// Forgets what was told about nodes, because their positions may mean other machines in a new list. An alert that is waiting
@@ -124,7 +136,9 @@ impl Notifier {
     /// Returns whether the operator may have yet to be told of a problem.
     pub fn is_pending(&self, now: Timestamp) -> bool {
         let may_be_found = self.carried_over.is_some() && now.since(self.started) < OPENS_WITHIN;
-        may_be_found || self.known.values().any(|known| !known.is_told())
+        may_be_found
+            || self.known.values().any(|known| !known.is_told())
+            || self.outages.values().any(|outage| !outage.is_told)
     }
 
     /// That a node is unstable is no news while the problem that comes and goes has had no all-clear.

@@ -1,9 +1,10 @@
 //! What the gateways add to the situation of the nodes.
 
-use monitor::Status;
+use monitor::{GatewayAlert, Status};
 
-use super::{enumerate, gateways_lost, hosts, machine_name};
+use super::{enumerate, gateways_lost, host, hosts, machine_name};
 use crate::i18n::maintenance::maintenance;
+use crate::i18n::problems::problems;
 use crate::i18n::record::record;
 use crate::i18n::situation::situation;
 use crate::i18n::template::Counted;
@@ -122,6 +123,23 @@ impl GatewayTrouble {
     }
 }
 
+/// Returns the text of a notification about gateways. The records of those `without_nodes` say that they reach none.
+pub(crate) fn gateway_alert_text(alert: &GatewayAlert, without_nodes: &[String]) -> String {
+    let text = maintenance();
+    let (blind, missed): (Vec<String>, Vec<String>) =
+        alert.began.iter().cloned().partition(|origin| without_nodes.contains(origin));
+
+    let mut sentences = Vec::new();
+    for origin in &missed {
+        sentences.push(format!("{}. {}", text.gateway_is_out.fill([host(origin)]), text.missed_gateway_advice));
+    }
+    sentences.extend(say(text.gateways_without_nodes, &blind).map(|cause| format!("{cause} {}", text.no_node_advice)));
+    for origin in &alert.ended {
+        sentences.push(problems().resolved.fill([&text.gateway_was_out.fill([host(origin)])]));
+    }
+    sentences.join(" ")
+}
+
 fn say(words: Counted<1>, origins: &[String]) -> Option<String> {
     Some(words.of(origins.len()).fill([&hosts(origins)?]))
 }
@@ -149,6 +167,18 @@ mod tests {
             unread: vec!["https://e".into()],
             ..GatewayTrouble::default()
         }
+    }
+
+    #[test]
+    fn an_alert_names_each_gateway_with_its_remedy_or_its_all_clear() {
+        let alert =
+            GatewayAlert { began: vec!["https://a".into(), "https://b".into()], ended: vec!["https://c".into()] };
+        assert_eq!(
+            english(|| gateway_alert_text(&alert, &["https://b".into(), "https://c".into()])),
+            "Gateway a fails its checks. Check its machine, its certificate, and its network to the nodes and the other gateways. \
+             Gateway b reaches no node. Check the list of nodes there, and the network to them. \
+             Resolved: Gateway c failed its checks."
+        );
     }
 
     #[test]

@@ -10,6 +10,7 @@ use reference_cluster::harness::ports::free_port;
 use serde_json::json;
 
 use crate::deployment::offline::{copy_all, make_another_build, wait_until_kept, wait_until_stored};
+use crate::operator::maintenance::ALERTS;
 use crate::support::browser::{Browser, Look};
 use crate::support::world::{dist, log_in};
 use machines::{Failure, Machines, NAMES, Part};
@@ -86,6 +87,7 @@ async fn a_rolling_upgrade_of_the_gateways_fails_no_call_and_no_page_load() {
 async fn the_operator_reads_which_gateway_is_amiss_and_why_a_gateway_does_not_reach_a_node() {
     let look = Look { language: "en", ..Look::default() };
     let (mut machines, browser) = tokio::join!(Machines::start(ClusterOptions::default()), Browser::start(look));
+    browser.before_every_page(ALERTS).await;
     log_in(&browser, &machines.url(0), "admin").await;
     let host = machines.url(2).replace("http://", "");
     machines.misconfigure_gateway(2, [1, 0, 2].map(|node| machines.cluster.url(node))).await;
@@ -94,6 +96,9 @@ async fn the_operator_reads_which_gateway_is_amiss_and_why_a_gateway_does_not_re
     machines.misconfigure_gateway(2, nobody).await;
     browser.wait_for_text(SITUATION, &format!("Gateway {host} reaches no node.")).await;
     browser.wait_for_text("[data-testid=incident][data-kind=gateway][data-open=true]", &host).await;
+    browser
+        .wait_for("the alert", &format!("return told.some(text => text.includes('Gateway {host} reaches no node.'))"))
+        .await;
     machines.misconfigure_gateway(2, [0, 1, 2].map(|node| machines.cluster.url(node))).await;
     browser.wait_for_element("[data-testid=incident][data-kind=gateway][data-open=false]").await;
 
