@@ -171,11 +171,15 @@ impl Stop<'_> {
     /// A booking outweighs what is inferred from silent or erring nodes, but not their own word about the majority.
     fn disproved_at(&self) -> Option<Timestamp> {
         let booked_at = self.tracks.experience.telling_success()?;
-        let may_have_majority = self.may_only_fail_checks()
-            || self.is_left_to_gateways()
-            || self.diagnosis.witnesses().any(|node| !self.denies_quorum(node));
         let made_at = self.tracks.experience.sent_at.unwrap_or(booked_at);
-        (may_have_majority && self.follows_failures(made_at)).then_some(booked_at)
+        (self.can_be_disproved() && self.follows_failures(made_at)).then_some(booked_at)
+    }
+
+    /// Returns whether the observer may have a way to a majority, so that a booking would speak against its stop.
+    fn can_be_disproved(&self) -> bool {
+        self.may_only_fail_checks()
+            || self.is_left_to_gateways()
+            || self.diagnosis.witnesses().any(|node| !self.denies_quorum(node))
     }
 
     /// See [`Judgement::is_way_at_fault`].
@@ -208,7 +212,7 @@ impl Stop<'_> {
         if self.tracks.by_gateways.is_some() {
             return self.diagnosis.lost_node_at().is_some_and(|at| self.lookout.now.since(at) < RECORD_ARRIVES_WITHIN);
         }
-        experience.succeeded_at.is_some_and(is_recent)
+        self.can_be_disproved() && experience.succeeded_at.is_some_and(is_recent)
     }
 
     /// Returns whether none of a page's nodes answers, while the gateways watch further ones and have no stop.

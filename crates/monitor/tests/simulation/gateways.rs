@@ -11,6 +11,7 @@ use status_record::{Incident, Kind};
 use crate::cluster::Defect::*;
 use crate::cluster::{Class, Cluster, Effect};
 use crate::gateway::{Gateway, calendar_ms, keys, origin};
+use crate::observer::{Observer, REFUSED};
 use crate::page::Page;
 use crate::rules::{after, on_bookings, problems};
 
@@ -296,4 +297,18 @@ fn a_node_that_only_another_gateway_reaches_stays_cut_off_when_the_majority_is_l
     page.cluster.defects.clear();
     page.pass(30);
     assert_eq!(page.history.open().count(), 0);
+}
+
+/// Regression test: a gateway that started with wrong addresses advised to start three running nodes, for as long as people booked.
+#[test]
+fn a_gateway_that_has_never_reached_a_node_finds_its_stop_although_people_book_at_another() {
+    let mut observer = Observer::start();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    for _ in 0..10 {
+        observer.hear_of_booking();
+        observer.pass(1);
+    }
+
+    assert!(observer.status().is_stopped());
+    assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);
 }
