@@ -1,13 +1,12 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{GatewayState, Notifier, Status};
+use monitor::{Notifier, Status};
 use status_record::Incident;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
@@ -166,23 +165,27 @@ impl Alerts {
 
         let notifier = notifier.get_or_insert_with(|| Notifier::new(pending_for(api), api.now()));
         let rules = self.rules.get();
-        let is_quiet = rules.is_quiet(minute_of_day());
-        let alert = notifier.poll(status, rules.grace(), is_quiet, api.now());
-        let of_gateways = notifier.poll_gateways(&gateway_states(operator), rules.grace(), is_quiet, api.now());
+        let alert = notifier.poll(status, rules.grace(), rules.is_quiet(minute_of_day()), api.now());
         if !watches {
             return;
         }
 
         keep_pending(api, notifier.is_pending(api.now()));
-        let texts = [
-            alert.map(|alert| words(&alert, status)),
-            of_gateways.map(|alert| gateway_alert_text(&alert, &operator.sources().without_nodes)),
-        ];
-        for text in texts.into_iter().flatten() {
-            spawn_local(async move {
-                // The permission may have been revoked meanwhile. Then no notification is wanted.
-                let _ = notify(&text).await;
-            });
+        if let Some(alert) = alert {
+            announce(words(&alert, status));
+        }
+    }
+
+    /// Like [`Self::send`], for the gateways, whose records have just been read.
+    pub(super) fn send_about_gateways(self, operator: Operator, notifier: &mut Notifier, watches: bool) {
+        let (history, sources, now_ms) = (operator.history(), operator.sources(), operator.now_ms());
+        let with_state = |origin: &String| (origin.clone(), state_of(origin, &history, &sources, now_ms));
+        let states = topology::gateways().iter().map(with_state).collect();
+
+        let rules = self.rules.get();
+        let alert = notifier.poll_gateways(&states, rules.grace(), rules.is_quiet(minute_of_day()), operator.api.now());
+        if let Some(alert) = alert.filter(|_| watches) {
+            announce(gateway_alert_text(&alert, &sources.without_nodes));
         }
     }
 
@@ -203,13 +206,11 @@ impl Alerts {
     }
 }
 
-fn gateway_states(operator: Operator) -> BTreeMap<String, GatewayState> {
-    let (history, sources, now_ms) = (operator.history(), operator.sources(), operator.now_ms());
-    let with_state = |origin: String| {
-        let state = state_of(&origin, &history, &sources, now_ms);
-        (origin, state)
-    };
-    topology::gateways().into_iter().map(with_state).collect()
+fn announce(text: String) {
+    spawn_local(async move {
+        // The permission may have been revoked meanwhile. Then no notification is wanted.
+        let _ = notify(&text).await;
+    });
 }
 
 /// Returns for how long an alert of this browser has been pending.

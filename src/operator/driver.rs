@@ -19,7 +19,6 @@ use crate::api_service::endpoints::maintenance::Absences;
 use crate::config::topology;
 use crate::hooks::{use_timer, use_visibility};
 use crate::session::Session;
-use crate::store::cluster::NodeHandle;
 
 /// A handle, which is `Copy`.
 #[derive(Clone, Copy)]
@@ -215,20 +214,12 @@ impl Driver {
         if !self.visible.get() && !watches_while_hidden {
             return Sight::Paused;
         }
-        if self.operator.cluster.overview().read().local_fault.is_some() || self.reaches_only_intermediary() {
+        if self.operator.cluster.overview().read().local_fault.is_some()
+            || gateways::reaches_only_intermediary(self.operator)
+        {
             return Sight::Offline { has_network: !self.operator.cluster.is_device_offline() };
         }
         Sight::Clear
-    }
-
-    /// Returns whether neither a node nor a gateway answers as itself. A load balancer or a captive portal may answer for all.
-    fn reaches_only_intermediary(self) -> bool {
-        let Operator { api, cluster, gateways, .. } = self.operator;
-        let last_check = |node: &NodeHandle| node.with_untracked(|node| node.checks.last().copied());
-        gateways.read().are_records_unreadable
-            && cluster.nodes().with(|nodes| {
-                gateways::fail_on_the_way(nodes.iter().map(last_check), api.client().gateway_sighted_at())
-            })
     }
 
     fn demand(self) -> Demand {
@@ -250,7 +241,8 @@ impl Driver {
             has_records: !state.records.is_empty(),
             has_missing_records: state.records.is_any_missing(),
             may_have_further_records: self.reads_records() && state.records.may_be_incomplete(),
-            has_recorded_trouble: state.shared.open().any(is_trouble),
+            has_recorded_trouble: state.shared.open().any(is_trouble)
+                || state.notifier.as_ref().is_some_and(Notifier::follows_gateway),
             has_gateways: self.reads_records() && !topology::gateways().is_empty(),
             lost_gateways: self.operator.gateways.read_untracked().lost.len(),
             has_absences: follows_maintenance && has_absences,
@@ -313,9 +305,9 @@ impl Driver {
             }
             Task::Gateways => {
                 let agreeing = self.state.read_value().records.listing(&topology::gateway_keys());
-                let answer = gateways::ask_about_others(&self.operator.gateways.get(), &agreeing).await;
+                let report = gateways::ask_about_others(&self.operator.gateways.get(), &agreeing).await;
                 still_current()?;
-                let trouble = self.operator.gateways.get().after_report(&answer, &self.state.read_value().records);
+                let trouble = self.operator.gateways.get().after_report(&report, &self.state.read_value().records);
                 publish(self.operator.gateways, trouble);
             }
             Task::LostGateways => api.client().probe_unreachable_gateways(),
@@ -394,6 +386,9 @@ impl Driver {
             self.merge();
         }
         self.step(observations);
+        if let (Some((alerts, watches)), Some(notifier)) = (self.alerts, &mut self.state.write_value().notifier) {
+            alerts.send_about_gateways(self.operator, notifier, watches.get());
+        }
     }
 
     pub fn take_absences(self, absences: Absences) {

@@ -4,18 +4,20 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use leptos::prelude::location;
+use leptos::prelude::*;
 use leptos::task::spawn_local;
 use monitor::{GatewayState, Status};
 use serde_json::Value;
 use status_record::{History, Incident, Kind, Source};
 
+use super::Operator;
 use super::records::{ANSWER_WITHIN, Records, Sources};
 use super::severity::Severity;
 use crate::api_service::browser::gateway_report;
 use crate::api_service::failover::Check;
 use crate::api_service::{ApiService, Timestamp};
 use crate::config::topology;
+use crate::store::cluster::NodeHandle;
 
 /// A check ends within this time after its response has begun.
 const RESPONSE_TAKES: Duration = Duration::from_millis(500);
@@ -40,6 +42,8 @@ pub(crate) struct GatewayTrouble {
     pub with_other_nodes: Vec<String>,
     /// Those of them that may mean other machines by the same keys. The rest only lack nodes, or have further ones.
     pub dissenting: Vec<String>,
+    /// The gateway that has last compared the lists.
+    pub reporter: String,
     /// The editions of their records when the lists were last compared. These change with a restart, and with a list.
     pub editions: Vec<Option<u64>>,
     /// The last request for their records has brought none.
@@ -70,21 +74,30 @@ impl GatewayTrouble {
         Self { without_nodes, ..self }
     }
 
-    /// Returns what is known after a gateway's `answer` about the others.
-    pub(super) fn after_report(&self, answer: &Value, records: &Records) -> Self {
-        trouble_after(self.clone(), answer, &records.reach()).with_open_disputes(self, answer, records.editions())
+    /// Returns what is known after a `report` about the gateways.
+    pub(super) fn after_report(&self, report: &Report, records: &Records) -> Self {
+        trouble_after(self.clone(), &report.answer, &records.reach()).with_open_disputes(
+            self,
+            report,
+            records.editions(),
+        )
     }
 
-    /// Returns it with the disputes from `before` about the gateways that `answer` could not compare. They hold until any gateway
+    /// Returns it with the disputes from `before` about the gateways that a `report` could not compare. They hold until any gateway
     /// shows other `editions`, because the record of such a gateway, and its way to the nodes, are as wrong as they were.
-    fn with_open_disputes(mut self, before: &Self, answer: &Value, editions: Vec<Option<u64>>) -> Self {
-        let gateways = answer["gateways"].as_array().into_iter().flatten();
+    fn with_open_disputes(mut self, before: &Self, report: &Report, editions: Vec<Option<u64>>) -> Self {
+        let Some(reporter) = &report.origin else { return Self { editions, ..self } };
+
+        let gateways = report.answer["gateways"].as_array().into_iter().flatten();
         let lost = gateways.filter(|gateway| gateway["state"] == "lost" && editions == before.editions);
         for origin in lost.filter_map(|gateway| gateway["origin"].as_str()) {
-            self.with_other_nodes.extend(before.with_other_nodes.iter().find(|known| *known == origin).cloned());
-            self.dissenting.extend(before.dissenting.iter().find(|known| *known == origin).cloned());
+            // The earlier reporter differs from this one, if it has said that this one differs.
+            let named = if origin == before.reporter { reporter } else { origin };
+            let if_among = |origins: &[String]| origins.iter().any(|known| known == named).then(|| origin.to_owned());
+            self.with_other_nodes.extend(if_among(&before.with_other_nodes));
+            self.dissenting.extend(if_among(&before.dissenting));
         }
-        Self { editions, ..self }
+        Self { editions, reporter: reporter.clone(), ..self }
     }
 
     /// Returns those whose records do not load, although this browser reaches them.
@@ -109,19 +122,28 @@ impl GatewayTrouble {
     }
 }
 
-/// Asks a gateway about the others, and returns its answer, or `null`. The `agreeing` ones have the page's list in their records.
-pub(super) async fn ask_about_others(known: &GatewayTrouble, agreeing: &[String]) -> Value {
-    for origin in known.reporters(&location().origin().unwrap_or_default(), topology::gateways(), agreeing) {
+/// What a gateway says about them all.
+#[derive(Default)]
+pub(super) struct Report {
+    /// `None` if none has answered.
+    origin: Option<String>,
+    answer: Value,
+}
+
+/// Asks a gateway about the others. The `agreeing` ones have the page's list in their records.
+pub(super) async fn ask_about_others(known: &GatewayTrouble, agreeing: &[String]) -> Report {
+    let own = location().origin().unwrap_or_default();
+    for origin in known.reporters(&own, topology::gateways(), agreeing) {
         let body = gateway_report(&origin, ANSWER_WITHIN).await.unwrap_or_default();
         let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
         if answer["gateways"].is_array() {
-            return answer;
+            return Report { origin: Some(if origin.is_empty() { own } else { origin }), answer };
         }
     }
-    Value::Null
+    Report::default()
 }
 
-/// Returns what is known after such an `answer`. Where it says nothing about a gateway, the `reach` in that one's record counts.
+/// Returns what is known after the `answer` of a report. Where it says nothing about a gateway, the `reach` in that one's record counts.
 /// Without either, what was known stays.
 fn trouble_after(known: GatewayTrouble, answer: &Value, reach: &BTreeMap<String, bool>) -> GatewayTrouble {
     let Some(gateways) = answer["gateways"].as_array() else {
@@ -164,9 +186,18 @@ pub(super) fn go_around(dissenting: &[String], api: ApiService) {
     }
 }
 
+/// Returns whether neither a node nor a gateway answers as itself. A load balancer or a captive portal may answer for all.
+pub(super) fn reaches_only_intermediary(Operator { api, cluster, gateways, .. }: Operator) -> bool {
+    let last_check = |node: &NodeHandle| node.with_untracked(|node| node.checks.last().copied());
+    gateways.read().are_records_unreadable
+        && cluster
+            .nodes()
+            .with(|nodes| fail_on_the_way(nodes.iter().map(last_check), api.client().gateway_sighted_at()))
+}
+
 /// Returns whether the last `checks` of all nodes have failed, and not at a gateway. One has last responded as itself at the
 /// time `sighted_at`.
-pub(super) fn fail_on_the_way(checks: impl Iterator<Item = Option<Check>>, sighted_at: Option<Timestamp>) -> bool {
+fn fail_on_the_way(checks: impl Iterator<Item = Option<Check>>, sighted_at: Option<Timestamp>) -> bool {
     let failures: Option<Vec<Check>> = checks.map(|check| check.filter(|check| check.result.is_err())).collect();
     let latest = failures.into_iter().flatten().map(|check| check.at).max();
     latest > sighted_at.map(|at| at + RESPONSE_TAKES)
@@ -285,7 +316,11 @@ mod tests {
             let trouble = reports.iter().fold(GatewayTrouble::default(), |before, (state, machines, edition)| {
                 let answer = json!({ "gateways": [{ "origin": "b", "state": state, "machines": machines }] });
                 let now = trouble_after(before.clone(), &answer, &BTreeMap::new());
-                now.with_open_disputes(&before, &answer, vec![Some(1), Some(*edition)])
+                now.with_open_disputes(
+                    &before,
+                    &Report { origin: Some("a".into()), answer },
+                    vec![Some(1), Some(*edition)],
+                )
             });
             (trouble.with_other_nodes.len(), trouble.dissenting.len())
         };
@@ -294,6 +329,21 @@ mod tests {
         assert_eq!(disputed([swapped, ("lost", "unknown", 2)]), (0, 0));
         assert_eq!(disputed([swapped, ("up", "unknown", 1)]), (0, 0));
         assert_eq!(disputed([("up", "same", 1), ("lost", "unknown", 1)]), (0, 0));
+    }
+
+    /// Regression test: the page's own gateway had two nodes swapped, and its record counted in full once it had died.
+    #[test]
+    fn a_reporter_that_is_lost_goes_on_differing_from_the_gateway_that_it_has_named() {
+        for (machines, expected) in [("other_order", vec!["a"]), ("same", vec![])] {
+            let of_a = json!({ "gateways": [{ "origin": "b", "state": "up", "machines": machines }] });
+            let of_b = json!({ "gateways": [{ "origin": "a", "state": "lost" }, { "origin": "c", "state": "lost" }] });
+
+            let mut trouble = GatewayTrouble::default();
+            for (origin, answer) in [("a", of_a), ("b", of_b.clone()), ("b", of_b)] {
+                trouble = trouble.after_report(&Report { origin: Some(origin.into()), answer }, &Records::default());
+            }
+            assert_eq!(trouble.dissenting, expected);
+        }
     }
 
     #[test]

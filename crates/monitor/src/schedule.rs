@@ -61,7 +61,7 @@ pub struct Demand {
     pub has_records: bool,
     pub has_missing_records: bool,
     pub may_have_further_records: bool,
-    /// The gateways have an open incident other than a maintenance that goes on.
+    /// The gateways have an open incident other than a maintenance that goes on, or an all-clear waits for their records.
     pub has_recorded_trouble: bool,
     pub has_gateways: bool,
     pub lost_gateways: usize,

@@ -34,7 +34,13 @@ pub(super) struct Outage {
 }
 
 impl Notifier {
-    /// Like [`Self::poll`], for the `gateways` of the site, by their origins. One that has left the site gets no all-clear.
+    /// Returns whether a gateway has yet to get its alert or its all-clear, so that the records have to be read closely.
+    pub fn follows_gateway(&self) -> bool {
+        !self.outages.is_empty()
+    }
+
+    /// Like [`Self::poll`], for the `gateways` of the site, by their origins. One that has left the site gets no all-clear. Call it
+    /// only when the records have just been read, because an all-clear needs evidence of its own.
     pub fn poll_gateways(
         &mut self,
         gateways: &BTreeMap<String, GatewayState>,
@@ -111,6 +117,15 @@ mod tests {
     fn a_gateway_gets_no_all_clear_while_nothing_is_known_of_it_or_after_it_has_left_the_site() {
         assert_eq!(told(&mut opened(), ".x???????......", 0, 0), [(10, "began"), (140, "ended")]);
         assert_eq!(told(&mut opened(), ".x-------......", 0, 0), [(10, "began")]);
+    }
+
+    #[test]
+    fn a_gateway_is_followed_until_its_all_clear() {
+        for (course, is_followed) in [("...", false), (".x.....", true), (".x......", false)] {
+            let mut notifier = opened();
+            told(&mut notifier, course, 0, 0);
+            assert_eq!(notifier.follows_gateway(), is_followed, "{course}");
+        }
     }
 
     #[test]
