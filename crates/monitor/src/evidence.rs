@@ -6,13 +6,14 @@ mod copies;
 mod dispute;
 mod dropouts;
 mod lone_failures;
+mod serving;
 #[cfg(test)]
 mod tests;
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::{OnRecord, finds_no_process};
-use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
+use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
 pub use claim::Claim;
@@ -31,6 +32,8 @@ pub struct Evidence {
     contact: Contact,
     /// When the node began or ceased to answer.
     contact_since: Timestamp,
+    /// When its checks, which were answered with errors, began to get no answer. Until then, it may have taken bookings.
+    errors_ended: Timestamp,
     dropouts: Dropouts,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
@@ -70,7 +73,11 @@ impl Evidence {
     pub fn learn(&mut self, facts: NodeFacts) {
         if let Some(check) = facts.check.filter(|check| check.result.is_err()) {
             self.failed = None;
-            if self.facts.and_then(|known| known.check) != Some(check) {
+            let before = self.facts.and_then(|known| known.check);
+            if before.is_some_and(|before| is_answer(before.result.err())) && !is_answer(check.result.err()) {
+                self.errors_ended = check.at;
+            }
+            if before != Some(check) {
                 let is_interruption =
                     finds_no_process(check.result.err()) && self.facts.is_some_and(|known| known.has_passed());
                 self.lone_failures.suspect(if is_interruption {
@@ -352,6 +359,11 @@ impl Evidence {
         self.contact_since
     }
 
+    /// Returns since when a node that does not answer has been as lost as it is now, also to the gateways that had still reached it.
+    pub fn lost_since(&self) -> Timestamp {
+        self.contact_since.max(self.errors_ended).max(self.dispute.ended)
+    }
+
     /// Returns when the node may last have died or started, so that earlier tests by its peers say nothing. One that keeps
     /// dropping out while they reach it has done neither.
     pub fn tests_count_from(&self) -> Timestamp {
@@ -430,71 +442,9 @@ impl Evidence {
     pub fn tests(&self) -> &[PeerTest] {
         self.report().map_or(&[], |report| &report.tests)
     }
+}
 
-    /// Returns how long the latest answer took.
-    pub fn latency(&self) -> Option<Duration> {
-        self.served.map(|(_, took)| took)
-    }
-
-    /// Returns whether the last request for its report was not served.
-    pub fn was_unserved(&self) -> bool {
-        self.was_asked && self.served.is_none()
-    }
-
-    /// Returns whether that is so although an earlier one was.
-    pub fn has_ceased_to_serve(&self) -> bool {
-        self.was_unserved() && self.has_ever_served
-    }
-
-    /// Returns whether it has passed its last check, and served the last request for its report.
-    pub fn serves_all_requests(&self) -> bool {
-        self.served.is_some() && self.facts.is_some_and(|facts| facts.has_passed())
-    }
-
-    pub fn errors(&self) -> Relapses {
-        self.errors
-    }
-
-    /// Records that requests have failed lately at every node. That stays true of these errors when the others are forgotten.
-    pub fn share_errors(&mut self) {
-        self.are_errors_shared = true;
-    }
-
-    pub fn are_errors_shared(&self) -> bool {
-        self.are_errors_shared
-    }
-
-    pub fn has_failed_request(&self) -> bool {
-        self.failed.is_some()
-    }
-
-    /// Returns whether a health check has just failed while it served other requests.
-    pub fn has_failed_check_alone(&self) -> bool {
-        self.lone_failures.is_any_recent()
-    }
-
-    /// Without reports, a gateway has nothing but its checks and calls such a node down. That shows a page that the fault lasts.
-    pub fn fails_only_checks(&self) -> bool {
-        let serves_without_report = self.served.is_some() && self.report.is_none();
-        self.lone_failures.are_many() || (self.on_record.is_down && self.is_refused() && serves_without_report)
-    }
-
-    /// Returns whether calls fail although health checks pass; `None` while that is being found out.
-    pub fn fails_calls(&self) -> Option<bool> {
-        let facts = self.facts()?;
-        let is_merely_late = self.latency().is_some_and(|took| took >= SLOW_FROM);
-        // The failover also avoids a node that is late, or fails too many of its checks. A limiter passes those of a dead one.
-        let has_other_reason = is_merely_late || facts.may_be_avoided_for_checks || self.is_hidden_by_limiter();
-        if facts.is_avoided_for_calls && !has_other_reason {
-            return Some(true);
-        }
-
-        match self.failed {
-            // A failed check excuses a failed request, but does not show that calls work again.
-            None if self.has_ceased_to_serve() => None,
-            None => Some(false),
-            Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
-            Some(_) => None,
-        }
-    }
+/// Returns whether a check has failed with an answer that a node which takes bookings may give, or a firewall in front of it.
+const fn is_answer(failure: Option<FailureReason>) -> bool {
+    matches!(failure, Some(FailureReason::Status(400..=500 | 503)))
 }

@@ -238,7 +238,7 @@ impl Stop<'_> {
     fn follows_failures(&self, booked_at: Timestamp) -> bool {
         let silent = self.diagnosis.evidence().iter().filter(|node| !node.contact().answers());
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
-        let losses = silent.map(|node| node.contact_since().max(node.dispute().ended));
+        let losses = silent.map(Evidence::lost_since);
         let failed_at = losses.chain(errors).fold(self.lookout.sighted.max(self.elected_at), Timestamp::max);
         booked_at > failed_at + BOOKING_TAKES
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use failover::Timestamp;
+use failover::{FailureReason, HealthReport, Timestamp};
 use monitor::{Experience, FailsAt, Failures, Key, Observation, Remedy};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -311,4 +311,24 @@ fn a_gateway_that_has_never_reached_a_node_finds_its_stop_although_people_book_a
 
     assert!(observer.status().is_stopped());
     assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);
+}
+
+/// Regression test: the last booking before the death of two nodes refuted their stop for 15 s.
+#[test]
+fn a_booking_that_has_outranked_failing_checks_does_not_outrank_the_death_of_those_nodes() {
+    for (afterwards, is_stopped) in [(REFUSED, true), (Some(FailureReason::Status(503)), false)] {
+        let mut observer = Observer::start();
+        observer.nodes.iter_mut().for_each(|node| node.health = HealthReport::default());
+        observer.pass(20);
+        observer.nodes.iter_mut().for_each(|node| node.failure = Some(FailureReason::Status(500)));
+        for _ in 0..20 {
+            observer.pass(1);
+            observer.hear_of_booking();
+        }
+        assert!(!observer.status().is_stopped());
+
+        observer.nodes[1..].iter_mut().for_each(|node| node.failure = afterwards);
+        observer.pass(4);
+        assert_eq!(observer.status().is_stopped(), is_stopped);
+    }
 }
