@@ -197,10 +197,7 @@ impl Alerts {
             mark_icon(false);
             // Silence must not be taken for good news.
             if has_to_tell.load(Ordering::Relaxed) {
-                let text = untrack(|| maintenance().watch_ended);
-                spawn_local(async move {
-                    let _ = notify(text).await;
-                });
+                announce(untrack(|| maintenance().watch_ended).to_owned());
             }
         });
     }

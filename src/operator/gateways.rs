@@ -220,7 +220,10 @@ pub(super) fn state_of(origin: &String, history: &History, sources: &Sources, no
         Some(latest) if latest.may_go_on => GatewayState::Unknown,
         // An outage also ends in a record when its witness restarts, or loses the nodes too.
         _ if sources.unread().contains(origin) || sources.without_nodes.contains(origin) => GatewayState::Unknown,
-        _ => GatewayState::Well,
+        latest => {
+            let ended = latest.and_then(|latest| latest.ended).unwrap_or_default();
+            GatewayState::Well(Duration::from_millis(now_ms.saturating_sub(ended)))
+        }
     }
 }
 
@@ -297,8 +300,12 @@ mod tests {
         let cases = [
             (open.clone(), read(true, false), GatewayState::Failing(Duration::from_secs(8))),
             (open.clone(), read(false, false), GatewayState::Unknown),
-            (Incident { source: Source::Browser, ..open }, read(true, true), GatewayState::Well),
-            (ended.clone(), read(true, true), GatewayState::Well),
+            (
+                Incident { source: Source::Browser, ..open },
+                read(true, true),
+                GatewayState::Well(Duration::from_secs(9)),
+            ),
+            (ended.clone(), read(true, true), GatewayState::Well(Duration::from_secs(2))),
             (ended.clone(), read(true, false), GatewayState::Unknown),
             (ended.clone(), Sources { without_nodes: vec![b.clone()], ..read(true, true) }, GatewayState::Unknown),
             (Incident { may_go_on: true, ..ended }, read(false, true), GatewayState::Unknown),

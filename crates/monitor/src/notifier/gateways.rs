@@ -10,7 +10,8 @@ use crate::policy::STABLE_AFTER;
 /// What the records say of a gateway.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GatewayState {
-    Well,
+    /// Its last outage has ended this long ago, which nobody may have been looking at.
+    Well(Duration),
     /// The other gateways have missed it for this time, or it has reached no node.
     Failing(Duration),
     Unknown,
@@ -65,9 +66,8 @@ impl Notifier {
 
         self.outages.retain(|origin, outage| {
             let Some(state) = gateways.get(origin) else { return false };
-            if *state != GatewayState::Well {
-                outage.last_seen = now;
-            }
+            let failed_at = if let GatewayState::Well(since) = *state { now.saturating_sub(since) } else { now };
+            outage.last_seen = outage.last_seen.max(failed_at);
             if now.since(outage.last_seen) < STABLE_AFTER || (outage.is_told && is_quiet) {
                 return true;
             }
@@ -86,12 +86,13 @@ mod tests {
     use super::*;
 
     /// Returns what is told, and in which second, about a gateway that has a letter of `course` for every 10 s. It is well (`.`),
-    /// failing (`x`), unknown (`?`) or not listed (`-`). Quiet hours last until the second `quiet_until`.
+    /// just back (`r`), failing (`x`), unknown (`?`) or not listed (`-`). Quiet hours last until the second `quiet_until`.
     fn told(notifier: &mut Notifier, course: &str, delay: u64, quiet_until: u64) -> Vec<(u64, &'static str)> {
         let mut told = Vec::new();
         for (second, letter) in (0..).step_by(10).zip(course.chars()) {
             let state = match letter {
-                '.' => Some(GatewayState::Well),
+                '.' => Some(GatewayState::Well(Duration::MAX)),
+                'r' => Some(GatewayState::Well(Duration::ZERO)),
                 'x' => Some(GatewayState::Failing(Duration::from_secs(5))),
                 '?' => Some(GatewayState::Unknown),
                 _ => None,
@@ -117,6 +118,12 @@ mod tests {
     fn a_gateway_gets_no_all_clear_while_nothing_is_known_of_it_or_after_it_has_left_the_site() {
         assert_eq!(told(&mut opened(), ".x???????......", 0, 0), [(10, "began"), (140, "ended")]);
         assert_eq!(told(&mut opened(), ".x-------......", 0, 0), [(10, "began")]);
+    }
+
+    /// Regression test: a page that had slept gave an all-clear 4 s after an outage.
+    #[test]
+    fn an_outage_that_only_the_record_has_seen_delays_the_all_clear() {
+        assert_eq!(told(&mut opened(), ".x....r......", 0, 0), [(10, "began"), (120, "ended")]);
     }
 
     #[test]
