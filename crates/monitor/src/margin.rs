@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status, majority};
+use crate::{Bookings, Contact, Fault, Key, Problem, Remedy, Status, majority};
 
 /// What remains of the majority after a node is stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,13 +96,19 @@ impl Status {
     }
 
     /// Returns the running nodes that bookings may need. A leader that keeps the others from electing one is not among them.
+    ///
+    /// Any address of a node that is listed twice may be the real one, since the one that is counted may lead to a clone.
     pub fn indispensable(&self) -> Vec<usize> {
         let may_any_run = self.has_unidentified_voter();
-        let may_vote = |node: &NodeStatus| node.votes || (may_any_run && node.contact == Contact::Lost);
-        let is_to_be_stopped = |node: &usize| {
-            self.advice.iter().any(|advice| advice.remedy == Remedy::Stop && advice.nodes.contains(node))
+        let may_vote = |index: usize| {
+            let node = &self.nodes[index];
+            let is_second_address = !node.is_member && node.contact.answers() && self.addresses_of(index).len() > 1;
+            node.votes || is_second_address || (may_any_run && node.contact == Contact::Lost)
         };
-        self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
+        let stops = self.advice.iter().filter(|advice| advice.remedy == Remedy::Stop);
+        let to_be_stopped: Vec<usize> =
+            stops.flat_map(|advice| advice.nodes.iter()).flat_map(|node| self.addresses_of(*node)).collect();
+        self.not_spare().into_iter().filter(|node| may_vote(*node) && !to_be_stopped.contains(node)).collect()
     }
 
     /// Returns whether travellers have no other node than this one.
@@ -180,24 +186,46 @@ impl Status {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::NodeStatus;
 
-    #[test]
-    fn a_node_that_travellers_rely_on_is_needed_at_each_of_its_addresses() {
-        let well = NodeStatus { is_member: true, is_dependable: true, ..NodeStatus::default() };
-        let again = Problem {
-            key: Key::Misconfigured(3),
-            fault: Fault::SameAs(2),
-            recorded_as: Fault::SameAs(2),
+    const fn listed_twice(first: usize, again: usize) -> Problem {
+        Problem {
+            key: Key::Misconfigured(again),
+            fault: Fault::SameAs(first),
+            recorded_as: Fault::SameAs(first),
             since: failover::Timestamp::ZERO,
             is_exact: true,
             is_confirmed: true,
             is_relapse: false,
             clearing_since: None,
-        };
+        }
+    }
+
+    #[test]
+    fn a_node_that_travellers_rely_on_is_needed_at_each_of_its_addresses() {
+        let well = NodeStatus { is_member: true, is_dependable: true, ..NodeStatus::default() };
+        let again = listed_twice(2, 3);
         let nodes = vec![well.clone(), well.clone(), well, NodeStatus::default()];
         let status =
             Status { nodes, problems: vec![again], size: 3, relied_on: [[2].into()].into(), ..Status::default() };
         assert_eq!(status.not_spare(), [2, 3]);
+    }
+
+    /// Regression test: the first address was that of a clone, and the real node was missing from "Do not stop".
+    #[test]
+    fn the_second_address_of_a_needed_node_is_indispensable_if_it_answers() {
+        let well = NodeStatus { is_member: true, votes: true, is_dependable: true, ..NodeStatus::default() };
+        let cut_off = NodeStatus { votes: false, is_dependable: false, ..well.clone() };
+        let cases = [
+            (&well, Contact::Steady, vec![0, 1, 2]),
+            (&cut_off, Contact::Steady, vec![1, 2]),
+            (&well, Contact::Lost, vec![0, 1]),
+        ];
+        for (first, contact, needed) in cases {
+            let nodes = vec![first.clone(), well.clone(), NodeStatus { contact, ..NodeStatus::default() }];
+            let status = Status { nodes, problems: vec![listed_twice(0, 2)], size: 3, ..Status::default() };
+            assert_eq!(status.indispensable(), needed);
+        }
     }
 
     /// Regression test: the two healthy followers of a leader that failed all bookings were called "no majority".
