@@ -54,6 +54,21 @@ fn bookings_have_not_continued_in_any_incident_during_which_any_gateway_has_doub
     }
 }
 
+/// A node dies twice, and seats are booked both times. In the second outage the gateway restarts, and then refuses all pages.
+#[test]
+fn a_doubt_in_the_record_that_an_earlier_build_wrote_still_holds() {
+    let json = std::fs::read("../../tests/fixtures/record/95e7957/status.json").unwrap();
+    let page: Page = serde_json::from_slice(&json).unwrap();
+    let now = page.ended.last().and_then(|entry| entry.ended).unwrap() / 1_000 + 30;
+    let mut replica = Replica::default();
+    load(&mut replica, page, now, 0);
+
+    let history = history(&[&replica]).with_browser(&[]);
+    let outages = history.incidents.iter().filter(|one| one.kind == Down);
+    let listed = outages.map(|one| (one.lasted_ms(0) / 1_000, history.doubts.overlaps(one.span()), one.impact));
+    assert_eq!(Vec::from_iter(listed), [(65, true, Impact::PartlyWatched), (23, false, Impact::Continued)]);
+}
+
 /// Regression test: the gateways restarted in an outage and then refused everybody, and "bookings continued".
 #[test]
 fn an_entry_that_an_earlier_version_has_marked_as_doubted_counts_as_a_doubt() {

@@ -201,10 +201,15 @@ async fn bookings_still_count_as_failing_after_a_restart() {
     Running::start(&options).wait_for_log("Bookings are failing").await;
 }
 
-/// The fixture is what a gateway of that build left when it was killed, and what it had last published.
 #[tokio::test]
 async fn the_record_of_an_earlier_build_is_continued_by_the_names_of_its_nodes() {
-    let recorded = Path::new("../../tests/fixtures/record/670b31d");
+    for build in ["670b31d", "95e7957"] {
+        record_is_continued(&Path::new("../../tests/fixtures/record").join(build)).await;
+    }
+}
+
+/// The folder has what a gateway left when it was killed, and what it had last published.
+async fn record_is_continued(recorded: &Path) {
     let state = tempfile::tempdir().unwrap();
     for file in ["record.sqlite", "record.sqlite-wal"] {
         fs::copy(recorded.join(file), state.path().join(file)).unwrap();
@@ -216,9 +221,9 @@ async fn the_record_of_an_earlier_build_is_continued_by_the_names_of_its_nodes()
         options += &format!(" --node {name}=http://{}", echo().await);
     }
     let gateway = Running::start(&options);
-    ended(&gateway, Kind::Watched).await;
+    let has_grown = async || Some(page(&gateway).await).filter(|now| now.ended.len() > before.ended.len());
 
-    let now = page(&gateway).await;
+    let now = eventually("the end of the earlier run", has_grown).await;
     assert_eq!((now.storage, &now.ended[..before.ended.len()]), (Storage::Disk, &before.ended[..]));
     let left_open: Vec<_> =
         now.ended[before.ended.len()..].iter().map(|one| Entry { ended: None, ..one.clone() }).collect();
