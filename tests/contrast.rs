@@ -25,7 +25,7 @@ fn tokens() -> BTreeMap<String, Colours> {
 }
 
 fn colours(value: &str) -> Option<Colours> {
-    match value.strip_prefix("light-dark(").and_then(|rest| rest.strip_suffix(')')) {
+    match value.strip_circumfix("light-dark(", ')') {
         Some(both) => {
             let (light, dark) = both.split_once(',')?;
             Some([hex(light)?, hex(dark)?])

@@ -14,7 +14,7 @@ use crate::time::Moment;
 
 /// After this time, a session asks for the password again: long enough for a tab that was closed by mistake, and for a
 /// look at another site.
-const LONG: Duration = Duration::from_secs(15 * 60);
+const LONG: Duration = Duration::from_mins(15);
 
 /// Returns whether this tab was closed, or displayed another site, for a long time before this page was opened.
 pub fn was_long() -> bool {

@@ -91,7 +91,7 @@ fn write_checksums(folder: &Path) -> Result<(), Failure> {
     for file in files::files_below(folder)? {
         let content = fs::read(&file).map_err(Failure::file("read", &file))?;
         let hash: String = Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect();
-        lines.push_str(&format!("{hash}  {}\n", file.strip_prefix(folder).unwrap_or(&file).display()));
+        lines.push_str(&format!("{hash}  {}\n", file.trim_prefix(folder).display()));
     }
     let list = folder.join(CHECKSUMS);
     fs::write(&list, lines).map_err(Failure::file("write", &list))

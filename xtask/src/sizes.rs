@@ -61,7 +61,7 @@ fn read_all(root: &Path, folder: &Path) -> Result<BTreeMap<String, Vec<u8>>, Fai
         if path.is_dir() {
             files.extend(read_all(root, &path)?);
         } else {
-            let name = path.strip_prefix(root).unwrap_or(&path).to_string_lossy().into_owned();
+            let name = path.trim_prefix(root).to_string_lossy().into_owned();
             files.insert(name, fs::read(&path).map_err(Failure::file("read", &path))?);
         }
     }

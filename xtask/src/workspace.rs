@@ -50,7 +50,7 @@ impl Workspace {
 
     /// Formats a path for the user: relative to the repository if it is inside.
     pub fn shown(&self, path: &Path) -> String {
-        path.strip_prefix(&self.root).unwrap_or(path).display().to_string()
+        path.trim_prefix(&self.root).display().to_string()
     }
 }
 

@@ -156,7 +156,7 @@ impl Reader {
             return Ok(None);
         }
 
-        let line = String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(line)).into_owned();
+        let line = String::from_utf8_lossy(line.trim_suffix(b"\r")).into_owned();
         self.line_start = next_line_start;
         self.searched_to = next_line_start;
         Ok(Some(line))

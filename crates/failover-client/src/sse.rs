@@ -109,7 +109,7 @@ impl Parser {
         let mut line: &str = &text;
         if !self.is_past_first_line {
             self.is_past_first_line = true;
-            line = line.strip_prefix('\u{feff}').unwrap_or(line);
+            line = line.trim_prefix('\u{feff}');
         }
 
         if line.is_empty() {
@@ -118,7 +118,7 @@ impl Parser {
 
         let (field, value) = match line.split_once(':') {
             Some(("", _)) => return Some(Item::Heartbeat),
-            Some((field, value)) => (field, value.strip_prefix(' ').unwrap_or(value)),
+            Some((field, value)) => (field, value.trim_prefix(' ')),
             None => (line, ""),
         };
 

@@ -411,6 +411,7 @@ async fn bootstrap(app: App, first: Arc<First>) {
     }
 }
 
+#[expect(clippy::result_large_err, reason = "the errors are those of openraft")]
 async fn seed_once(app: &Node, first: &First) -> Result<(), SeedError> {
     // The entries of earlier leaders have to be applied before it is known whether the first entry exists.
     app.raft.ensure_linearizable().await?;

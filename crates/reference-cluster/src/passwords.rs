@@ -25,7 +25,7 @@ const FREE_ATTEMPTS: u32 = 10;
 /// The maximum pause between two attempts. The pauses begin with one second and double with each attempt.
 const LONGEST_WAIT: Duration = Duration::from_secs(60);
 /// The time without attempts after which earlier ones are forgotten.
-const FORGOTTEN_AFTER: Duration = Duration::from_secs(15 * 60);
+const FORGOTTEN_AFTER: Duration = Duration::from_mins(15);
 /// Maximum number of accounts whose attempts are counted.
 const ACCOUNTS_COUNTED: usize = 10_000;
 

@@ -118,6 +118,7 @@ impl PeerLink {
         Err(error)
     }
 
+    #[expect(clippy::result_large_err, reason = "the errors are those of openraft")]
     async fn send<Req, Resp, E>(&mut self, path: &str, request: &Req, option: &RPCOption) -> Answer<Resp, E>
     where
         Req: Serialize,

@@ -66,7 +66,7 @@ pub fn write(site: &Path, code: &str) -> Result<(), Error> {
     let mut entries = Vec::new();
     for path in files_below(site)? {
         let content = fs::read(&path).map_err(Error::file("read", &path))?;
-        let name = path.strip_prefix(site).unwrap_or(&path).to_string_lossy().replace('\\', "/");
+        let name = path.trim_prefix(site).to_string_lossy().replace('\\', "/");
         if name != SCRIPT && name != CONFIGURATION {
             entries.push(entry(&name, &content));
         }

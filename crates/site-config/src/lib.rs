@@ -69,7 +69,7 @@ fn is_offset(name: &str) -> bool {
     let Some((hours, minutes)) = name.strip_prefix(['+', '-']).and_then(|rest| rest.split_at_checked(2)) else {
         return false;
     };
-    below(hours, 24) && (minutes.is_empty() || below(minutes.strip_prefix(':').unwrap_or(minutes), 60))
+    below(hours, 24) && (minutes.is_empty() || below(minutes.trim_prefix(':'), 60))
 }
 
 /// Everything that a valid file says.

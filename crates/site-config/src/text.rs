@@ -78,8 +78,7 @@ impl Fault {
     pub fn of(text: &str, error: &serde_json::Error) -> Self {
         let start: usize = text.split_inclusive('\n').take(error.line().saturating_sub(1)).map(str::len).sum();
         // The column counts the bytes up to and including the one that was not expected. It is 0 for the end of the line before.
-        let at = (start + error.column()).saturating_sub(1).min(text.len());
-        let at = (0..=at).rev().find(|at| text.is_char_boundary(*at)).unwrap_or_default();
+        let at = text.floor_char_boundary((start + error.column()).saturating_sub(1));
         let (at, cause) = if error.is_eof() { (text.trim_end().len(), Cause::Unfinished) } else { cause_at(text, at) };
         let before = text.get(..at).unwrap_or(text);
         let line_start = before.rfind('\n').map_or(0, |end| end + 1);

@@ -213,7 +213,7 @@ impl Witness {
 
     /// Returns the times between its runs.
     pub fn pauses(&self) -> impl Iterator<Item = Range<u64>> {
-        let pauses = self.runs.windows(2).map(|pair| pair[0].span.end..pair[1].span.start);
+        let pauses = self.runs.array_windows().map(|[earlier, later]| earlier.span.end..later.span.start);
         pauses.filter(|pause| !pause.is_empty())
     }
 

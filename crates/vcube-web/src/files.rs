@@ -65,7 +65,7 @@ impl Files {
         let in_folder = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", folder.display()));
         let mut files = Vec::new();
         for path in site_build::files::files_below(folder).map_err(io::Error::other)? {
-            let name = path.strip_prefix(folder).unwrap_or(&path).to_string_lossy().replace('\\', "/");
+            let name = path.trim_prefix(folder).to_string_lossy().replace('\\', "/");
             files.push((name, Bytes::from(fs::read(&path).map_err(in_folder)?)));
         }
         let site = Self::new(files);

@@ -77,7 +77,7 @@ pub fn is_origin_of(origin: &HeaderValue, host: &str) -> bool {
     let origin = origin.to_str().ok().and_then(|origin| origin.split_once("://"));
     origin.is_some_and(|(scheme, origin)| {
         let default_port = if scheme == "https" { ":443" } else { ":80" };
-        origin.eq_ignore_ascii_case(host.strip_suffix(default_port).unwrap_or(host))
+        origin.eq_ignore_ascii_case(host.trim_suffix(default_port))
     })
 }
 

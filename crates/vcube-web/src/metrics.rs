@@ -50,7 +50,7 @@ pub fn text(shared: &Shared, certificate_end: Option<i64>) -> Result<String, fmt
 
 /// Converts OpenMetrics, which `promtool` does not read. It differs here only in describing a counter without its `_total`.
 fn in_prometheus_format(text: &str) -> String {
-    let counters = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.strip_suffix(" counter"));
+    let counters = text.lines().filter_map(|line| line.strip_circumfix("# TYPE ", " counter"));
     counters.fold(text.to_owned(), |text, name| {
         text.replace(&format!("# HELP {name} "), &format!("# HELP {name}_total "))
             .replace(&format!("# TYPE {name} "), &format!("# TYPE {name}_total "))

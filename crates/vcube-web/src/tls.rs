@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use rustls::ServerConfig;
 use rustls::client::verify_server_name;
-use rustls::crypto::ring;
+use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::ParsedCertificate;
@@ -38,6 +38,15 @@ pub(crate) struct Certificate {
     validity: Validity,
 }
 
+/// Returns the cryptography of all TLS connections.
+///
+/// rustls prefers aws-lc-rs, which has post-quantum key exchange. That is a large C library, which everybody who starts the demo
+/// would have to compile.
+#[expect(deprecated, reason = "ring lacks post-quantum key exchange, as docs/gateway.md says")]
+pub(crate) fn cryptography() -> Arc<CryptoProvider> {
+    Arc::new(ring::default_provider())
+}
+
 /// Creates what accepts TLS connections, with HTTP/2 for clients that support it.
 ///
 /// # Errors
@@ -53,7 +62,7 @@ impl Certificate {
         let own = chain.first().ok_or_else(missing)?.clone();
         let validity = x509_parser::parse_x509_certificate(&own).map_err(|_| missing())?.1.validity().clone();
         let key = read_key(key)?;
-        let mut config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let mut config = ServerConfig::builder_with_provider(cryptography())
             .with_safe_default_protocol_versions()?
             .with_no_client_auth()
             .with_single_cert(chain, key)?;

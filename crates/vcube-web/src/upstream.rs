@@ -22,7 +22,6 @@ use hyper::client::conn::http1::{self, SendRequest};
 use hyper_rustls::{ConfigBuilderExt as _, HttpsConnector, HttpsConnectorBuilder, MaybeHttpsStream};
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::dns::GaiResolver;
-use rustls::crypto::ring;
 use rustls::{ClientConfig, RootCertStore};
 use tokio::time::{Instant, timeout};
 use tower::Service as _;
@@ -32,6 +31,7 @@ use crate::cause::{self, Cause, UnknownName};
 use crate::configuration::NodeAddress;
 use crate::failure::Failure;
 use crate::locked;
+use crate::tls::cryptography;
 
 /// Maximum number of unused connections to a server.
 pub const MAX_IDLE: usize = 64;
@@ -78,7 +78,7 @@ pub struct UpstreamBody {
 impl Connector {
     /// Creates a connector for these servers. Fails when one uses HTTPS and the system has no root certificates.
     pub fn new<'a>(servers: impl IntoIterator<Item = &'a NodeAddress>) -> io::Result<Self> {
-        let tls = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let tls = ClientConfig::builder_with_provider(cryptography())
             .with_safe_default_protocol_versions()
             .map_err(io::Error::other)?;
         let uses_tls = servers.into_iter().any(|server| server.scheme == Scheme::HTTPS);

@@ -74,7 +74,7 @@ impl Cluster {
         if let Some(reply) = self.replies.get(&key).filter(|_| self.is_keyed) {
             return reply.clone();
         }
-        let code = |code: &str| Some(code.to_owned()).filter(|_| self.is_keyed);
+        let code = |code: &str| self.is_keyed.then(|| code.to_owned());
         let reply = if self.is_keyed && price != Some(self.price) {
             Err(ApiError::Refused { status: 409, code: code("terms_changed"), message: None })
         } else if self.held.contains_key(&seat) || self.taken.contains(&seat) {

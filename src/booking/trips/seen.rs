@@ -367,7 +367,7 @@ mod tests {
             1 => edited.arrival_time = at(5 + value).filter(|_| value < 2),
             2 => (edited.departure_time, edited.arrival_time) = (at(value), at(5 + value)),
             3 => edited.destination = Some(format!("Town {value}")),
-            _ => edited.boarding_point = Some(format!("Gate {value}")).filter(|_| value > 0),
+            _ => edited.boarding_point = (value > 0).then(|| format!("Gate {value}")),
         }
         edited
     }

@@ -16,7 +16,7 @@ use track::Track;
 
 impl Incident {
     /// How long an incident is stored.
-    pub const KEPT: Duration = Duration::from_secs(90 * 24 * 3_600);
+    pub const KEPT: Duration = Duration::from_hours(90 * 24);
 
     /// Creates an incident that begins now, without any node.
     pub const fn new(kind: IncidentKind, began_ms: u64) -> Self {

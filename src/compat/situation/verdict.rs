@@ -338,7 +338,7 @@ impl<'a> Judge<'a> {
 }
 
 fn all_alike(states: &[Option<PeerState>]) -> bool {
-    states.windows(2).all(|pair| pair[0] == pair[1])
+    states.array_windows().all(|[one, next]| one == next)
 }
 
 #[cfg(test)]

@@ -238,7 +238,7 @@ fn category_ticks(count: usize) -> (Vec<f64>, f64) {
 /// Returns the distance above which two consecutive `points` are not connected; `None` when there are too few to
 /// tell.
 pub fn usual_gap(points: &[Point]) -> Option<f64> {
-    let mut distances: Vec<f64> = points.windows(2).map(|pair| pair[1].at - pair[0].at).collect();
+    let mut distances: Vec<f64> = points.array_windows().map(|[earlier, later]| later.at - earlier.at).collect();
     if distances.len() < 2 {
         return None;
     }

@@ -7,7 +7,7 @@ use crate::i18n::problems::problems;
 use crate::operator::words::node::gone_for_maintenance;
 
 /// As in the sample rules for Prometheus.
-pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_secs(4 * 3_600);
+pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_hours(4);
 
 /// On a busy site, the record shows within this time whether the other nodes fail the travellers that they have taken over.
 pub(super) const TAKEOVER_SHOWS_WITHIN: Duration = Duration::from_secs(5);

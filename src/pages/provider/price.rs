@@ -105,7 +105,7 @@ fn number(text: &str) -> Result<f64, FieldProblem> {
     let groups: Vec<&str> = whole.split(|c: char| !c.is_ascii_digit()).collect();
     // A price has one kind of separator for thousands, and each separates three digits.
     let thousands: Vec<char> = marks.into_iter().filter(|mark| decimal_mark != Some(*mark)).collect();
-    let is_uniform = thousands.windows(2).all(|pair| pair[0] == pair[1]);
+    let is_uniform = thousands.array_windows().all(|[one, next]| one == next);
     let has_groups = groups.len() == 1 || groups[0].len() <= 3 && groups[1..].iter().all(|group| group.len() == 3);
     let is_digits = decimals.bytes().all(|digit| digit.is_ascii_digit());
     if !is_uniform || !has_groups || groups[0].is_empty() || !is_digits {

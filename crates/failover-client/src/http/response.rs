@@ -39,7 +39,7 @@ impl Payload {
     }
 
     fn without_byte_order_mark(&self) -> &[u8] {
-        self.bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&self.bytes)
+        self.bytes.trim_prefix(BYTE_ORDER_MARK)
     }
 
     pub fn text(&self) -> Cow<'_, str> {

@@ -143,10 +143,10 @@ fn foreign(seed: u64, cost: &mut Cost) {
 fn circle(seed: u64, cost: &mut Cost) {
     for nodes in [2, 3, 5] {
         let mut world = healthy(nodes, seed);
-        for node in 0..nodes {
+        for (node, behaviour) in world.nodes.iter_mut().enumerate() {
             let leader_url = Some(format!("http://node-{}", (node + 1) % nodes).into());
             let answer = Answer { status: 503, not_leader: true, leader_url, ..Answer::default() };
-            world.nodes[node] = Behaviour::Replies { after_ms: 5, answer };
+            *behaviour = Behaviour::Replies { after_ms: 5, answer };
         }
         cost.runs(&mut world, CallSpec::write(Replay::Keyed));
         let all: Vec<usize> = (0..nodes).collect();

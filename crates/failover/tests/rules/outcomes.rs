@@ -242,9 +242,8 @@ fn a_throttled_read_goes_elsewhere() {
 #[test]
 fn when_every_node_asks_for_patience_the_call_waits_for_the_first_of_them() {
     let mut world = World::healthy(2);
-    for node in 0..2 {
-        world.nodes[node] =
-            replies(Answer { status: 429, retry_after: Some(Duration::from_secs(2)), ..Answer::default() });
+    for node in &mut world.nodes {
+        *node = replies(Answer { status: 429, retry_after: Some(Duration::from_secs(2)), ..Answer::default() });
     }
     let call = world.submit(CallSpec::READ);
     world.advance(500);
@@ -367,9 +366,9 @@ fn a_write_waits_through_an_election() {
 #[test]
 fn writes_go_to_the_known_leader_and_reads_go_home() {
     let mut world = World::healthy(3);
-    for node in 0..3 {
+    for (node, reported) in world.reports.iter_mut().enumerate() {
         let role = if node == 2 { Role::Leader } else { Role::Follower };
-        world.reports[node] = Some(report(node as u64 + 10, role, 4, 12));
+        *reported = Some(report(node as u64 + 10, role, 4, 12));
     }
     world.round();
     assert_eq!(world.snapshot().leader, Some(2));

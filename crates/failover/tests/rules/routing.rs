@@ -192,9 +192,9 @@ fn after_a_hop_the_next_write_goes_to_the_new_leader_at_once() {
     use failover::Role;
     let mut world = World::healthy(3);
     let roles = |world: &mut World, leader: usize, term: u64| {
-        for node in 0..3 {
+        for (node, reported) in world.reports.iter_mut().enumerate() {
             let role = if node == leader { Role::Leader } else { Role::Follower };
-            world.reports[node] = Some(report(node as u64 + 1, role, term, leader as u64 + 1));
+            *reported = Some(report(node as u64 + 1, role, term, leader as u64 + 1));
         }
     };
     roles(&mut world, 1, 3);

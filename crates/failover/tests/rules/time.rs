@@ -188,7 +188,7 @@ fn a_hidden_page_that_slept_while_checks_were_out_blames_no_node() {
     world.command(|core, now| core.ask_for_round(now));
     (0..3).for_each(|node| world.revive(node));
     world.tell(Event::Visibility { visible: false });
-    world.now = world.now + Duration::from_secs(8 * 3_600);
+    world.now = world.now + Duration::from_hours(8);
     world.tell(Event::Visibility { visible: true });
     assert!((0..3).all(|node| world.state(node) == NodeState::Healthy));
 }

@@ -41,5 +41,5 @@ pub(super) async fn tagged(request: Request, next: Next) -> Response {
 
 /// Returns whether the value of `If-None-Match` matches `tag`. A proxy that compresses makes tags weak.
 fn names(list: &str, tag: &str) -> bool {
-    list.split(',').map(str::trim).any(|known| known == "*" || known.strip_prefix("W/").unwrap_or(known) == tag)
+    list.split(',').map(str::trim).any(|known| known == "*" || known.trim_prefix("W/") == tag)
 }

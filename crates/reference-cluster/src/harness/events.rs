@@ -107,7 +107,7 @@ impl EventStream {
 fn parsed(block: &str) -> StreamItem {
     let mut item = StreamItem::default();
     for line in block.lines() {
-        match line.split_once(':').map(|(field, value)| (field, value.strip_prefix(' ').unwrap_or(value))) {
+        match line.split_once(':').map(|(field, value)| (field, value.trim_prefix(' '))) {
             Some(("", comment)) => item.comment = Some(comment.to_owned()),
             Some(("id", id)) => item.id = id.parse().ok(),
             Some(("event", name)) => item.event = Some(name.to_owned()),

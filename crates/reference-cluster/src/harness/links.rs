@@ -145,7 +145,7 @@ mod tests {
     #[tokio::test]
     async fn one_direction_of_one_pair_is_cut_and_all_others_go_on() {
         let mut ports = Vec::new();
-        for name in [b'0', b'1'] {
+        for name in *b"01" {
             let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
             ports.push(listener.local_addr().unwrap().port());
             tokio::spawn(async move {

@@ -79,6 +79,7 @@ async fn take_steps(app: &Node, request: &JoinRequest) -> Result<Admission, Box<
 }
 
 /// Makes one change and returns `None`, or else returns the answer to the request.
+#[expect(clippy::result_large_err, reason = "the errors are those of openraft")]
 async fn take_step(app: &Node, request: &JoinRequest) -> Result<Option<Admission>, StepError> {
     let JoinRequest { id, member, .. } = request;
     app.handover.proposable().await;

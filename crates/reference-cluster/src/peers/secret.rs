@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::Path;
 
 use axum::http::{HeaderValue, StatusCode};
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use sha2::Sha256;
 
 use crate::auth::hex;

@@ -299,7 +299,7 @@ impl Load {
             // Reservations cause deliveries and vice versa, so their number is limited to that of the normal ones.
             let one_less = |left| (left > 0).then_some(left - 1);
             if let Some(orders) = orders.as_ref().and_then(mpsc::WeakUnboundedSender::upgrade)
-                && self.aggressive.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_less).is_ok()
+                && self.aggressive.try_update(Ordering::Relaxed, Ordering::Relaxed, one_less).is_ok()
             {
                 let _ = orders.send(Order { due: self.began.elapsed(), place, rivals: 1, takes_any_seat: true });
             }

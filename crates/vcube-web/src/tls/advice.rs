@@ -3,10 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use rustls::crypto::ring;
 use rustls::sign::CertifiedKey;
 
-use super::{TlsError, read_chain, read_key, read_text};
+use super::{TlsError, cryptography, read_chain, read_key, read_text};
 
 /// The first byte of a certificate, a key or a PKCS #12 archive that is not text.
 const DER_SEQUENCE: u8 = 0x30;
@@ -50,7 +49,7 @@ fn about_key(key: &Path) -> Option<String> {
 fn about_pair(error: &rustls::Error, certificate: &Path, key: &Path) -> String {
     let mut issuers = read_chain(certificate).unwrap_or_default().into_iter().skip(1);
     let is_misplaced = read_key(key).is_ok_and(|key| {
-        issuers.any(|other| CertifiedKey::from_der(vec![other], key.clone_key(), &ring::default_provider()).is_ok())
+        issuers.any(|other| CertifiedKey::from_der(vec![other], key.clone_key(), &cryptography()).is_ok())
     });
     let (certificate, key) = (certificate.display(), key.display());
     let cause = match error {

@@ -15,13 +15,13 @@ use hyper_util::rt::{TokioExecutor, TokioIo};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 use rustix::process::Signal;
 use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use crate::running::{Running, program};
+use crate::tls::trusting;
 use crate::world::{site, streaming, whole};
 
 const TLS: &str = "--tls-cert cert.pem --tls-key key.pem";
@@ -57,11 +57,7 @@ async fn start(year: i32) -> (Running, CertificateDer<'static>) {
 
 /// Connects as a client that trusts only this certificate, and asks for `protocol`.
 async fn connect(gateway: SocketAddr, trusted: &CertificateDer<'static>, protocol: &str) -> TlsStream<TcpStream> {
-    let mut roots = RootCertStore::empty();
-    roots.add(trusted.clone()).unwrap();
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let mut config =
-        config.with_safe_default_protocol_versions().unwrap().with_root_certificates(roots).with_no_client_auth();
+    let mut config = trusting(trusted);
     config.alpn_protocols = vec![protocol.into()];
     let stream = TcpStream::connect(gateway).await.unwrap();
     TlsConnector::from(Arc::new(config)).connect(ServerName::try_from("localhost").unwrap(), stream).await.unwrap()

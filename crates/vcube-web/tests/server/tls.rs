@@ -6,13 +6,22 @@ use std::sync::Arc;
 use axum::body::Body;
 use axum::http::{Request, Version};
 use hyper_util::rt::{TokioExecutor, TokioIo};
-use rustls::pki_types::ServerName;
+use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use vcube_web::tls;
 
 use crate::world::{World, dead, whole};
+
+/// Returns the settings of a client that trusts only this certificate.
+pub fn trusting(certificate: &CertificateDer<'static>) -> ClientConfig {
+    let mut roots = RootCertStore::empty();
+    roots.add(certificate.clone()).unwrap();
+    #[expect(deprecated, reason = "the gateway uses ring")]
+    let builder = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    builder.with_safe_default_protocol_versions().unwrap().with_root_certificates(roots).with_no_client_auth()
+}
 
 #[tokio::test]
 async fn a_browser_gets_http_2_and_is_told_to_stay_with_https() {
@@ -23,14 +32,7 @@ async fn a_browser_gets_http_2_and_is_told_to_stay_with_https() {
     fs::write(&key, made.signing_key.serialize_pem()).unwrap();
     let world = World::start_with(&[dead().await], "{}", Some(tls::acceptor(&certificate, &key).unwrap())).await;
 
-    let mut roots = RootCertStore::empty();
-    roots.add(made.cert.der().clone()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let mut config = ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .unwrap()
-        .with_root_certificates(roots)
-        .with_no_client_auth();
+    let mut config = trusting(made.cert.der());
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     let stream = TcpStream::connect(world.address).await.unwrap();
     let name = ServerName::try_from("localhost").unwrap();

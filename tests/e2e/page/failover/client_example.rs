@@ -141,7 +141,7 @@ async fn the_client_works_in_a_project_that_names_it_by_a_git_url() {
 
         [dependencies]
         failover-client = {{ git = "file://{}" }}
-        gloo-timers = {{ version = "0.3", features = ["futures"] }}
+        gloo-timers = {{ version = "0.4", features = ["futures"] }}
         wasm-bindgen-futures = "0.4"
         web-sys = {{ version = "0.3", features = ["Document", "Element", "Location", "Node", "Window"] }}
         "#,

@@ -45,9 +45,9 @@ async fn two_builds() -> (String, Cluster, watch::Sender<bool>) {
         tokio::spawn(Server::new(site, &configuration, None, ending.clone()).expect("a server").serve(listener));
     }
     tokio::spawn(async move {
-        for number in 0.. {
+        for address in addresses.into_iter().cycle() {
             let (mut client, _) = balancer.accept().await.expect("a connection");
-            let mut gateway = TcpStream::connect(addresses[number % 2]).await.expect("the gateway");
+            let mut gateway = TcpStream::connect(address).await.expect("the gateway");
             tokio::spawn(async move { tokio::io::copy_bidirectional(&mut client, &mut gateway).await });
         }
     });

@@ -28,7 +28,7 @@ pub fn held(pids: &[u32]) -> Held {
     for pid in pids {
         let links = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
         for link in links.filter_map(|entry| fs::read_link(entry.path()).ok()) {
-            let inode = link.to_str().and_then(|name| name.strip_prefix("socket:[")?.strip_suffix(']')?.parse().ok());
+            let inode = link.to_str().and_then(|name| name.strip_circumfix("socket:[", ']')?.parse().ok());
             let is_tcp = inode.is_some_and(|inode| sockets.contains(&inode));
             all += Held { descriptors: 1, tcp_sockets: usize::from(is_tcp), memory: 0 };
         }
