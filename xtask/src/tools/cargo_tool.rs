@@ -48,8 +48,8 @@ pub struct CargoTool {
     pub on_conda_forge: bool,
     /// Whether to build with the lock file of the release.
     pub locked: bool,
-    /// Whether to build without default features.
-    pub bare: bool,
+    /// The features to build with instead of the default ones, separated by commas.
+    pub features: Option<&'static str>,
     /// The libraries in which it spends its time. Only these are optimised.
     pub optimised: &'static [&'static str],
     pub cost: Cost,
@@ -130,8 +130,8 @@ impl CargoTool {
         if self.locked {
             command.arg("--locked");
         }
-        if self.bare {
-            command.arg("--no-default-features");
+        if let Some(features) = self.features {
+            command.args(["--no-default-features", "--features", features]);
         }
         // A separate target folder, so that the tools can share compiled dependencies.
         command.env("CARGO_TARGET_DIR", workspace.cache.join("tools-target"));

@@ -32,8 +32,7 @@ use crate::jobs::{self, Job};
 use crate::process;
 use crate::workspace::Workspace;
 
-/// Version 0.22 requires a newer Rust version than this project.
-const TRUNK_VERSION: &str = "0.21.14";
+const TRUNK_VERSION: &str = "0.22.1";
 /// The seconds of one slow core that trunk needs to make a page of what was built beside it.
 const ASSEMBLING_SECONDS: u32 = 30;
 
@@ -173,10 +172,10 @@ fn trunk() -> CargoTool {
         accepts: Accepts::Fixes,
         on_conda_forge: true,
         locked: true,
-        // The default features provide TLS and a check for new versions, which are not needed with `--offline`.
-        bare: true,
+        // Without the check for new versions. TLS is not needed with `--offline`, but trunk does not compile without it.
+        features: Some("rustls"),
         optimised: &[],
-        cost: Cost { crates: 368, seconds: 530, last: "trunk", last_seconds: 30 },
+        cost: Cost { crates: 485, seconds: 700, last: "trunk", last_seconds: 30 },
     }
 }
 
@@ -191,7 +190,7 @@ fn wasm_bindgen(workspace: &Workspace) -> Result<CargoTool, Failure> {
         on_conda_forge: false,
         // Version 0.2.130 was released with a lock file that does not build.
         locked: false,
-        bare: true,
+        features: Some(""),
         // These read and write the application after every edit.
         optimised: &[
             "foldhash",

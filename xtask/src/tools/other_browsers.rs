@@ -33,7 +33,7 @@ pub fn geckodriver() -> CargoTool {
         accepts: Accepts::Fixes,
         on_conda_forge: true,
         locked: true,
-        bare: false,
+        features: None,
         optimised: &[],
         cost: Cost { crates: 200, seconds: 220, last: "geckodriver", last_seconds: 10 },
     }
