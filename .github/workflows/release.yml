@@ -17,6 +17,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: cargo xtask package --to "$RUNNER_TEMP/packages"
       - name: The archives are whole, and the program has its site and the version of the tag
         working-directory: ${{ runner.temp }}

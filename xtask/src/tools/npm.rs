@@ -27,8 +27,8 @@ const NODE: DebianPackages = DebianPackages {
     is_installed: || on_path("npm").is_some(),
 };
 
-/// The oldest major version of Node that all clients support.
-const OLDEST_NODE: u32 = 20;
+/// The oldest major version of Node on which the clients are measured.
+const OLDEST_NODE: u32 = 26;
 
 /// Packages that are installed together.
 struct Set {
@@ -146,7 +146,7 @@ pub fn clients(workspace: &Workspace) -> Result<Clients, Failure> {
     };
     let node = on_path("node").ok_or_else(|| missing("it is not on PATH".into()))?;
     let reported = version_line(&node).unwrap_or_default();
-    // The output has the form `v20.20.2`.
+    // The output has the form `v26.15.1`.
     if version::major(reported.trim_start_matches('v')).is_none_or(|major| major < OLDEST_NODE) {
         return Err(missing(format!("{} reports version “{}”", node.display(), reported.trim())));
     }
