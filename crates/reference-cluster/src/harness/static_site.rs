@@ -13,6 +13,7 @@ use axum::response::{IntoResponse, Response};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
+use tower::ServiceExt as _;
 use tower_http::services::ServeDir;
 use tower_http::set_header::SetResponseHeaderLayer;
 
@@ -137,11 +138,8 @@ async fn serve(State(site): State<Site>, request: Request) -> Response {
 
 /// Returns a file, or the page for a `navigation` without a matching file.
 async fn file_or_page(root: &Path, request: Request, navigation: bool) -> Response {
-    let mut files = ServeDir::new(root).append_index_html_on_directories(true).precompressed_br();
-    let response = match files.try_call(request).await {
-        Ok(response) => response.map(axum::body::Body::new),
-        Err(error) => return (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
-    };
+    let files = ServeDir::new(root).append_index_html_on_directories(true).precompressed_br();
+    let response = files.oneshot(request).await.into_response();
     // The file service redirects a folder without a trailing slash. For the application this is a navigation like any
     // other.
     let named_nothing = response.status() == StatusCode::NOT_FOUND || response.status().is_redirection();
