@@ -566,13 +566,15 @@ impl Slot {
     }
 }
 
-/// Finds the program: `VCUBE_NODE`, or the one next to this program or one folder above (tests are in `deps`).
+/// Finds the program: `VCUBE_NODE`, or the one next to this program, one folder above, or next to the folder `build`,
+/// in which cargo keeps tests.
 fn find_binary() -> Option<PathBuf> {
     if let Some(named) = std::env::var_os("VCUBE_NODE") {
         return Some(named.into());
     }
     let this = std::env::current_exe().ok()?;
-    this.ancestors().skip(1).take(2).map(|dir| dir.join("vcube-node")).find(|path| path.is_file())
+    let beside_build = this.ancestors().find(|dir| dir.ends_with("build")).and_then(Path::parent);
+    this.ancestors().skip(1).take(2).chain(beside_build).map(|dir| dir.join("vcube-node")).find(|path| path.is_file())
 }
 
 fn url(port: u16) -> String {

@@ -28,6 +28,16 @@ pub fn dist() -> PathBuf {
     PathBuf::from(folder)
 }
 
+/// Returns the path of `vcube-web`. Cargo puts it next to the folder `build`, in which it keeps tests.
+pub fn gateway_program() -> PathBuf {
+    let tests = std::env::current_exe().expect("the path of this program");
+    tests
+        .ancestors()
+        .find(|folder| folder.ends_with("build"))
+        .expect("cargo's folder `build`")
+        .with_file_name("vcube-web")
+}
+
 /// Fills the empty `folder` with the build under test, whose `/config.json` is `config`.
 pub fn link_site(folder: &Path, config: &str) {
     for file in std::fs::read_dir(dist()).expect("the site").flatten() {

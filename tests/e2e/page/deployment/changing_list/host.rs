@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
-use crate::support::world::{dist, link_site};
+use crate::support::world::{dist, gateway_program, link_site};
 
 pub struct Host {
     folder: TempDir,
@@ -49,8 +49,7 @@ impl Host {
 
         for (gateway, config) in configs.iter().enumerate() {
             fs::write(host.file_of(gateway), config.to_string()).expect("the file is written");
-            let tests = std::env::current_exe().expect("this program, in the folder `deps`");
-            let mut command = Command::new(tests.ancestors().nth(2).expect("the folder of programs").join("vcube-web"));
+            let mut command = Command::new(gateway_program());
             command
                 .args(["--listen", &addresses[gateway], "--site"])
                 .arg(dist())

@@ -9,7 +9,7 @@ use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
-use crate::support::world::dist;
+use crate::support::world::{dist, gateway_program};
 
 pub const NAMES: [&str; 3] = ["Paris", "Lyon", "Nice"];
 
@@ -81,8 +81,7 @@ impl Machines {
     }
 
     async fn start_gateway_before(&mut self, machine: usize, site: &Path, options: &[&str], nodes: [String; 3]) {
-        let tests = std::env::current_exe().expect("this program, in the folder `deps`");
-        let mut command = Command::new(tests.ancestors().nth(2).expect("the folder of programs").join("vcube-web"));
+        let mut command = Command::new(gateway_program());
         command.args(["--listen", &self.addresses[machine], "--site"]).arg(site).args(options);
         for (other, name) in NAMES.iter().enumerate() {
             command.args(["--node", &format!("{name}={}", nodes[other]), "--gateway", &self.url(other)]);

@@ -16,7 +16,7 @@ use tokio::time::sleep;
 
 use crate::support::browser::Browser;
 use crate::support::waiting::eventually;
-use crate::support::world::{dist, epoch_ms};
+use crate::support::world::{dist, epoch_ms, gateway_program};
 
 /// How long each fault lasts once it is recorded: longer than the tolerance of the comparison.
 const LASTS: Duration = Duration::from_secs(4);
@@ -45,7 +45,7 @@ impl Night {
     pub async fn begin(nodes: &[String]) -> Self {
         let (folder, address) = (tempfile::tempdir().unwrap(), format!("127.0.0.1:{}", free_port().unwrap()));
         std::fs::write(folder.path().join("config.json"), "{}").unwrap();
-        let mut command = Command::new(std::env::current_exe().unwrap().ancestors().nth(2).unwrap().join("vcube-web"));
+        let mut command = Command::new(gateway_program());
         command.args(["--listen", &address, "--state", "state", "--config", "config.json", "--site"]).arg(dist());
         let are_bookings_failing = Arc::default();
         for node in nodes {
