@@ -34,8 +34,9 @@ struct Goal {
 pub(crate) fn routes() -> Router<App> {
     let goal = |State(app): State<App>| async move { Json(own_goal(&app)) };
     let fit = |State(app): State<App>, Json(goal): Json<Goal>| async move { Json(reaches(&app, goal).await) };
-    let among =
-        |State(app): State<App>, Json((leader, nodes))| async move { Json(fit_among(&app, leader, nodes).await) };
+    let among = |State(app): State<App>, Json((leader, nodes))| async move {
+        Json(dependable_among(&app, leader, nodes).await)
+    };
     Router::new().route("/raft/goal", get(goal)).route("/raft/fit", post(fit)).route("/raft/fit-among", post(among))
 }
 
@@ -45,7 +46,7 @@ pub(crate) async fn fit_nodes(app: &Node, leader: NodeId) -> BTreeSet<NodeId> {
 }
 
 /// Like [`fit_nodes`], but waits only for these `nodes`.
-pub(crate) async fn fit_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) -> BTreeSet<NodeId> {
+async fn fit_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) -> BTreeSet<NodeId> {
     let Some(goal) = goal_of(app, leader).await else { return BTreeSet::new() };
     let ask = |node| async move {
         let fit = match node == app.id {
@@ -57,12 +58,23 @@ pub(crate) async fn fit_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) ->
     join_all(nodes.into_iter().map(ask)).await.into_iter().flatten().collect()
 }
 
+/// Like [`fit_among`], without those to which this node cannot open a new connection. A firewall usually lets the old ones go on,
+/// but any timeout or election may need another.
+pub(crate) async fn dependable_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) -> BTreeSet<NodeId> {
+    let connect = |node| async move {
+        let is_open = node == app.id || app.peers.answers_anew(node, "/raft/goal", ASK_LIMIT).await;
+        is_open.then_some(node)
+    };
+    let fit = fit_among(app, leader, nodes).await;
+    join_all(fit.into_iter().map(connect)).await.into_iter().flatten().collect()
+}
+
 /// Returns as many of the `fit` followers of this node as one of them reaches. They may be connected only through their leader.
 pub(crate) async fn fit_without_leader(app: &Node, mut fit: BTreeSet<NodeId>) -> BTreeSet<NodeId> {
     fit.remove(&app.id);
     let question = (app.id, &fit);
     let answers =
-        join_all(fit.iter().map(|node| app.peers.post(*node, "/raft/fit-among", &question, 2 * ASK_LIMIT))).await;
+        join_all(fit.iter().map(|node| app.peers.post(*node, "/raft/fit-among", &question, 4 * ASK_LIMIT))).await;
     // Earlier versions do not know the question, and have to be upgraded all the same.
     answers.into_iter().flatten().max_by_key(BTreeSet::len).unwrap_or(fit)
 }

@@ -144,6 +144,7 @@ impl ServiceControls {
             _ if doubt.is_some() => text.complete_list.to_owned(),
             Some(Remainder::NoWayToLeader) => format!("{} {}", problems().may_not_forward, text.repair_others),
             Some(Remainder::TravellersUnserved) => format!("{} {}", text.relied_on, text.repair_others),
+            Some(Remainder::Majority(_)) => text.refused_by_cluster.fill([&node_name(index)]),
             _ => text.refused.fill([&node_name(index)]),
         };
         missing.into_iter().chain(doubt).chain([remedy]).collect::<Vec<_>>().join(" ")

@@ -14,7 +14,7 @@ use super::extract::{Admin, LoggedIn, Researcher};
 use super::write::Write;
 use super::{App, Node, Routes, answer};
 use crate::clock;
-use crate::fitness::{fit_among, fit_without_leader};
+use crate::fitness::{dependable_among, fit_without_leader};
 use crate::store::NodeId;
 use crate::store::entry::{Action, Caller};
 use crate::store::maintenance::{Absence, Change, Support};
@@ -122,7 +122,7 @@ async fn commit(app: &Node, write: Write, by: Caller, change: Change) -> Result<
 async fn support(app: &Node, leader: NodeId) -> Support {
     // A node that is out of service supports nobody, and may be frozen.
     let asked = app.peers.ids().filter(|node| *node == app.id || !app.in_maintenance(*node)).collect();
-    Support { fit: fit_among(app, leader, asked).await, majority: app.peers.majority() }
+    Support { fit: dependable_among(app, leader, asked).await, majority: app.peers.majority() }
 }
 
 async fn report(app: &Node) -> Maintenance {

@@ -291,6 +291,11 @@ impl Cluster {
         self.set_cut(from, to, false)
     }
 
+    /// Makes node `to` refuse new connections from node `from`, or accept them again. The open ones go on, as behind most firewalls.
+    pub fn refuse_new_connections(&self, from: usize, to: usize, refuses: bool) -> Result<(), ClusterError> {
+        if self.links.set_refusing(from, to, refuses) { Ok(()) } else { Err(ClusterError::NoLink { from, to }) }
+    }
+
     /// Puts the nodes `one_way` apart: a round trip between two of them takes twice as long. It needs `with_links`, and a
     /// round trip has to fit between two heartbeats.
     pub fn delay_links(&self, one_way: Duration) -> Result<(), ClusterError> {

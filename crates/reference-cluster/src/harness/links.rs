@@ -18,11 +18,18 @@ use super::ports::free_port;
 /// The links between all nodes. Dropping this value closes them.
 #[derive(Default)]
 pub struct Links {
-    /// The port through which the first node of a pair reaches the second, and whether the link is blocked.
-    ways: BTreeMap<(usize, usize), (u16, watch::Sender<bool>)>,
+    /// How the first node of a pair reaches the second.
+    ways: BTreeMap<(usize, usize), Way>,
     /// How long bytes take from one node to another.
     delay: watch::Sender<Duration>,
     _tasks: JoinSet<()>,
+}
+
+struct Way {
+    port: u16,
+    is_cut: watch::Sender<bool>,
+    /// New connections are closed at once, and the older ones go on.
+    refuses_new: watch::Sender<bool>,
 }
 
 impl Links {
@@ -36,9 +43,10 @@ impl Links {
             for from in (0..private_ports.len()).filter(|from| *from != to) {
                 let port = free_port()?;
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
-                let (cut, is_cut) = watch::channel(false);
-                links._tasks.spawn(listen(listener, target, is_cut, links.delay.subscribe()));
-                links.ways.insert((from, to), (port, cut));
+                let way = Way { port, is_cut: watch::Sender::new(false), refuses_new: watch::Sender::new(false) };
+                let (is_cut, refuses_new) = (way.is_cut.subscribe(), way.refuses_new.subscribe());
+                links._tasks.spawn(listen(listener, target, is_cut, refuses_new, links.delay.subscribe()));
+                links.ways.insert((from, to), way);
             }
         }
         Ok(links)
@@ -46,13 +54,20 @@ impl Links {
 
     /// Returns the port through which a node reaches another one.
     pub fn port(&self, from: usize, to: usize) -> Option<u16> {
-        self.ways.get(&(from, to)).map(|(port, _)| *port)
+        self.ways.get(&(from, to)).map(|way| way.port)
     }
 
     /// Blocks or unblocks a link. Returns whether the link exists.
     pub fn set_cut(&self, from: usize, to: usize, cut: bool) -> bool {
-        let Some((_, is_cut)) = self.ways.get(&(from, to)) else { return false };
-        is_cut.send_replace(cut);
+        let Some(way) = self.ways.get(&(from, to)) else { return false };
+        way.is_cut.send_replace(cut);
+        true
+    }
+
+    /// Makes a link refuse new connections, or accept them again. Returns whether the link exists.
+    pub(super) fn set_refusing(&self, from: usize, to: usize, refuses: bool) -> bool {
+        let Some(way) = self.ways.get(&(from, to)) else { return false };
+        way.refuses_new.send_replace(refuses);
         true
     }
 
@@ -63,11 +78,17 @@ impl Links {
     }
 }
 
-async fn listen(listener: TcpListener, target: u16, is_cut: watch::Receiver<bool>, delay: watch::Receiver<Duration>) {
+async fn listen(
+    listener: TcpListener,
+    target: u16,
+    is_cut: watch::Receiver<bool>,
+    refuses_new: watch::Receiver<bool>,
+    delay: watch::Receiver<Duration>,
+) {
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {
-            connection = listener.accept() => if let Ok((stream, _)) = connection {
+            connection = listener.accept() => if let Ok((stream, _)) = connection && !*refuses_new.borrow() {
                 connections.spawn(pass(stream, target, is_cut.clone(), delay.clone()));
             },
             Some(_) = connections.join_next() => {}

@@ -109,6 +109,8 @@ pub struct Peers {
     /// This node's own standing among them.
     pub(crate) membership: Membership,
     client: reqwest::Client,
+    /// Opens a connection for each request.
+    unpooled_client: reqwest::Client,
     secret: Secret,
     links: BTreeMap<NodeId, Link>,
     /// The log entry of the latest membership whose addresses were taken over.
@@ -132,13 +134,15 @@ impl Peers {
     pub fn new(me: NodeId, addresses: Addresses, secret: Secret) -> Result<Self, reqwest::Error> {
         let urls = addresses.public.values().chain(addresses.private.values());
         let encrypted = urls.into_iter().any(|url| url.starts_with("https:"));
-        let client = reqwest::Client::builder()
-            // Reading the certificates of the system takes longer than the rest of a node's start.
-            .tls_built_in_root_certs(encrypted)
-            .no_proxy()
-            .redirect(reqwest::redirect::Policy::none())
-            .connect_timeout(CONNECT_LIMIT)
-            .build()?;
+        let builder = || {
+            reqwest::Client::builder()
+                // Reading the certificates of the system takes longer than the rest of a node's start.
+                .tls_built_in_root_certs(encrypted)
+                .no_proxy()
+                .redirect(reqwest::redirect::Policy::none())
+                .connect_timeout(CONNECT_LIMIT)
+        };
+        let (client, unpooled_client) = (builder().build()?, builder().pool_max_idle_per_host(0).build()?);
         let link = |(id, public): (NodeId, String)| {
             let configured_private = addresses.private.get(&id).cloned();
             let private = watch::Sender::new(configured_private.clone());
@@ -146,7 +150,15 @@ impl Peers {
             (id, Link { public, private, configured_private, moved, log_format: watch::Sender::new(None) })
         };
         let links = addresses.public.clone().into_iter().map(link).collect();
-        Ok(Self { me, membership: Membership::default(), client, secret, links, learned_at: watch::Sender::new(None) })
+        Ok(Self {
+            me,
+            membership: Membership::default(),
+            client,
+            unpooled_client,
+            secret,
+            links,
+            learned_at: watch::Sender::new(None),
+        })
     }
 
     /// Returns all nodes of the cluster including this one, in ascending order.
@@ -230,12 +242,29 @@ impl Peers {
         answer
     }
 
+    /// Returns whether `peer` answers a request for `path` over a new connection, within `limit` once that is open. A failure leaves
+    /// the older connections in use.
+    pub(crate) async fn answers_anew(&self, peer: NodeId, path: &str, limit: Duration) -> bool {
+        let Some(base) = self.links.get(&peer).and_then(|link| link.private.borrow().clone()) else { return false };
+        self.send(&self.unpooled_client, peer, &base, Ask::get(path), CONNECT_LIMIT + limit).await.is_ok()
+    }
+
     async fn ask_at(&self, to: NodeId, base: &str, ask: Ask<'_>, limit: Duration) -> Result<PeerAnswer, PeerError> {
+        self.send(&self.client, to, base, ask, limit).await
+    }
+
+    async fn send(
+        &self,
+        client: &reqwest::Client,
+        to: NodeId,
+        base: &str,
+        ask: Ask<'_>,
+        limit: Duration,
+    ) -> Result<PeerAnswer, PeerError> {
         let nonce = format!("{:032x}", rand::random::<u128>());
         let signed = Request { to, method: ask.method.as_str(), path: ask.path, nonce: &nonce, body: &ask.body };
         let proof = self.secret.of_request(&signed);
-        let request = self
-            .client
+        let request = client
             .request(ask.method, format!("{base}{}", ask.path))
             .headers(ask.headers)
             .header(NONCE, nonce)

@@ -288,3 +288,35 @@ async fn a_leader_that_is_all_that_connects_the_others_is_refused() {
     assert_refused(&ask(&admin, Method::PUT, leader).await, "no_majority");
     ask(&admin, Method::PUT, one).await.success().unwrap();
 }
+
+/// Regression test: a node was safe to stop, and the others lost each other without it.
+#[tokio::test]
+async fn a_node_is_needed_while_a_firewall_keeps_the_others_from_opening_new_connections() {
+    let cluster = cluster_with(ClusterOptions { with_links: true, ..ClusterOptions::default() }).await;
+    let [leader, out, other] = roles(&cluster).await;
+    let admin = login(&cluster, leader, "admin").await;
+    drain(&cluster, out).await;
+
+    cluster.refuse_new_connections(leader, other, true).unwrap();
+    assert_eq!(state(&admin, out).await, Some(Leaving));
+    cluster.refuse_new_connections(leader, other, false).unwrap();
+    until("ready", async || state(&admin, out).await == Some(Ready)).await;
+}
+
+#[tokio::test]
+async fn the_leader_is_needed_while_its_followers_have_only_old_connections_to_each_other() {
+    let cluster = cluster_with(ClusterOptions { with_links: true, ..ClusterOptions::default() }).await;
+    let [leader, one, other] = roles(&cluster).await;
+    // A node connects to the others when it is asked about a maintenance.
+    for out in [one, other] {
+        drain(&cluster, out).await;
+        state(&login(&cluster, out, "admin").await, out).await;
+        ask(&login(&cluster, leader, "admin").await, Method::DELETE, out).await.success().unwrap();
+        cluster.wait_for_maintenance(out, None).await.unwrap();
+    }
+
+    cluster.refuse_new_connections(one, other, true).unwrap();
+    cluster.refuse_new_connections(other, one, true).unwrap();
+    let admin = login(&cluster, leader, "admin").await;
+    assert_refused(&ask(&admin, Method::PUT, leader).await, "no_majority");
+}
