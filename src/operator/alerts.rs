@@ -13,7 +13,6 @@ use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use super::alert_rules::AlertRules;
 use super::drills::without_simulated;
-use super::gateways::{recorded_outages, state_of};
 use super::words::gateways::gateway_alert_text;
 use super::words::incident::{alert_text, alert_text_in_drill};
 use super::{Operator, browser_ms};
@@ -146,7 +145,7 @@ impl Alerts {
     /// Marks the tab's icon while alerts are on and the cluster or a gateway has a problem, until the current owner is cleaned up.
     pub(super) fn mark_icon_during_problems(self, operator: Operator) {
         let of_cluster = operator.select(|status| status.problems.iter().any(|problem| problem.is_confirmed));
-        let of_gateway = Memo::new(move |_| recorded_outages(&operator.history()).any(Incident::is_open));
+        let of_gateway = Memo::new(move |_| operator.history().gateway_outages().any(Incident::is_open));
         Effect::new(move |_| mark_icon(self.on.get() && (of_cluster.get() || of_gateway.get())));
     }
 
@@ -179,8 +178,8 @@ impl Alerts {
     /// Like [`Self::send`], for the gateways, whose records have just been read.
     pub(super) fn send_about_gateways(self, operator: Operator, notifier: &mut Notifier, watches: bool) {
         let (history, sources, now_ms) = (operator.history(), operator.sources(), operator.now_ms());
-        let with_state = |origin: &String| (origin.clone(), state_of(origin, &history, &sources, now_ms));
-        let states = topology::gateways().iter().map(with_state).collect();
+        let in_doubt = [sources.unread(), sources.without_nodes.clone()].concat();
+        let states = history.gateway_states(&topology::gateways(), &in_doubt, now_ms);
 
         let rules = self.rules.get();
         let alert = notifier.poll_gateways(&states, rules.grace(), rules.is_quiet(minute_of_day()), operator.api.now());

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{GatewayState, Status};
+use monitor::Status;
 use serde_json::Value;
-use status_record::{History, Incident, Kind, Source};
+use status_record::Incident;
 
 use super::Operator;
-use super::records::{ANSWER_WITHIN, Records, Sources};
+use super::records::{ANSWER_WITHIN, Records};
 use super::severity::Severity;
 use crate::api_service::browser::gateway_report;
 use crate::api_service::failover::Check;
@@ -203,30 +203,6 @@ fn fail_on_the_way(checks: impl Iterator<Item = Option<Check>>, sighted_at: Opti
     latest > sighted_at.map(|at| at + RESPONSE_TAKES)
 }
 
-/// Returns the outages of gateways that the records have, newest first. Unlike those that this browser finds, they do not depend on
-/// its own network, and a hidden tab learns of them.
-pub(super) fn recorded_outages(history: &History) -> impl Iterator<Item = &Incident> {
-    history.incidents.iter().filter(|one| one.kind == Kind::Gateway && one.source == Source::Gateways)
-}
-
-/// Returns what the records say of the gateway at `origin`.
-pub(super) fn state_of(origin: &String, history: &History, sources: &Sources, now_ms: u64) -> GatewayState {
-    if !history.is_shared || sources.are_unreadable() {
-        return GatewayState::Unknown;
-    }
-
-    match recorded_outages(history).find(|one| one.subject.contains(origin)) {
-        Some(latest) if latest.is_open() => GatewayState::Failing(Duration::from_millis(latest.lasted_ms(now_ms))),
-        Some(latest) if latest.may_go_on => GatewayState::Unknown,
-        // An outage also ends in a record when its witness restarts, or loses the nodes too.
-        _ if sources.unread().contains(origin) || sources.without_nodes.contains(origin) => GatewayState::Unknown,
-        latest => {
-            let ended = latest.and_then(|latest| latest.ended).unwrap_or_default();
-            GatewayState::Well(Duration::from_millis(now_ms.saturating_sub(ended)))
-        }
-    }
-}
-
 /// Since when each gateway has been of no use, while this browser reached the nodes.
 #[derive(Default)]
 pub(super) struct Losses {
@@ -283,37 +259,6 @@ mod tests {
             cases.map(|known| trouble_after(known, &answer, &BTreeMap::new()).hides_needs()),
             [true, true, true, false]
         );
-    }
-
-    #[test]
-    fn a_gateway_is_well_only_if_no_record_may_have_its_outage_and_its_own_shows_a_node() {
-        let b = "https://b".to_owned();
-        let open = Incident { source: Source::Gateways, ..Incident::new(Kind::Gateway, vec![b.clone()], 1_000) };
-        let ended = Incident { ended: Some(7_000), ..open.clone() };
-        let read = |of_a: bool, of_b: bool| Sources {
-            gateways: [("https://a", of_a), ("https://b", of_b)]
-                .map(|(origin, is_read)| (origin.to_owned(), is_read.then_some(status_record::Storage::Memory)))
-                .into(),
-            ..Sources::default()
-        };
-
-        let cases = [
-            (open.clone(), read(true, false), GatewayState::Failing(Duration::from_secs(8))),
-            (open.clone(), read(false, false), GatewayState::Unknown),
-            (
-                Incident { source: Source::Browser, ..open },
-                read(true, true),
-                GatewayState::Well(Duration::from_secs(9)),
-            ),
-            (ended.clone(), read(true, true), GatewayState::Well(Duration::from_secs(2))),
-            (ended.clone(), read(true, false), GatewayState::Unknown),
-            (ended.clone(), Sources { without_nodes: vec![b.clone()], ..read(true, true) }, GatewayState::Unknown),
-            (Incident { may_go_on: true, ..ended }, read(false, true), GatewayState::Unknown),
-        ];
-        for (case, (incident, sources, expected)) in cases.into_iter().enumerate() {
-            let history = History { incidents: vec![incident], is_shared: true, ..History::default() };
-            assert_eq!(state_of(&b, &history, &sources, 9_000), expected, "case {case}");
-        }
     }
 
     /// Regression test: when a gateway with two nodes swapped was stopped, its record took 35 s from the outage of one of them.

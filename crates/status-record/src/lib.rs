@@ -26,6 +26,7 @@
 //! | `disproof` | what its checks have found although people were booking |
 //! | `recurrence` | what is listed of a problem that comes and goes |
 //! | `observations` | what a page's monitor takes from it |
+//! | `gateways` | what its alerts take from it about the gateways |
 //!
 //! This crate is pure, and internal to the programs of this repository. Times are in milliseconds since 1970.
 
@@ -33,6 +34,7 @@ mod cause;
 mod clock;
 mod disproof;
 mod format;
+mod gateways;
 mod history;
 mod incident;
 mod lockout;

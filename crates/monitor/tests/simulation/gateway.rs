@@ -118,6 +118,11 @@ impl Gateway {
         self.monitor.status()
     }
 
+    /// Returns whether its last check of every node has failed.
+    pub fn is_blind(&self) -> bool {
+        self.nodes.iter().all(|node| node.facts.is_up() == Some(false))
+    }
+
     pub fn account(&self) -> Account {
         if self.is_running { self.ledger.account() } else { unheard() }
     }
@@ -217,9 +222,8 @@ impl Gateway {
             all.iter_mut().for_each(|one| one.nodes[node].is_reached_elsewhere = is_reached && !one.is_deaf);
         }
 
-        let is_blind = |one: &Self| one.nodes.iter().all(|node| node.facts.is_up() == Some(false));
-        let does_any_see = all.iter().any(|one| one.is_running && !is_blind(one));
-        let is_out = |one: &&Self| !one.is_running || (is_blind(one) && does_any_see);
+        let does_any_see = all.iter().any(|one| one.is_running && !one.is_blind());
+        let is_out = |one: &&Self| !one.is_running || (one.is_blind() && does_any_see);
         let out: Vec<usize> = all.iter().filter(is_out).map(|one| one.number).collect();
         for gateway in all {
             gateway.lost = out.iter().map(|other| (*other, gateway.lost.get(other).copied().unwrap_or(now))).collect();
@@ -310,6 +314,7 @@ impl Gateway {
         status_record::Page {
             last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
             last_booking_anywhere: self.booked_anywhere_at.map(calendar_ms),
+            reaches_node: Some(!self.is_blind()),
             relied_on: self.status().needs.groups.clone(),
             stand_ins: self.status().needs.stand_ins.clone(),
             unserved: self.status().unserved,

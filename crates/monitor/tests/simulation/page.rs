@@ -9,8 +9,8 @@ use failover::{
     Timestamp,
 };
 use monitor::{
-    Alert, Demand, Experience, FailsAt, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded,
-    Reply, Schedule, Sight, Status, Task,
+    Alert, Demand, Experience, FailsAt, Failures, Focus, GatewayAlert, Key, Monitor, NodeFacts, Notifier, Observation,
+    Recorded, Reply, Schedule, Sight, Status, Task,
 };
 use status_record::{History, Machines, Replica};
 
@@ -60,6 +60,8 @@ pub struct Page {
     pub alerts: Vec<Alert>,
     /// When the last one was raised.
     pub alerted: Timestamp,
+    /// Those about gateways, each with its time.
+    pub gateway_alerts: Vec<(Timestamp, GatewayAlert)>,
     /// Each problem as often as it was confirmed, which is when an incident begins.
     pub incidents: Vec<Key>,
     pub requests: usize,
@@ -103,6 +105,7 @@ impl Page {
             slower: None,
             alerts: Vec::new(),
             alerted: now,
+            gateway_alerts: Vec::new(),
             incidents: Vec::new(),
             requests: 0,
             demand: Demand { every: Some(10 * SECOND), focus: vec![Focus::Nodes], ..Demand::default() },
@@ -220,7 +223,9 @@ impl Page {
         let demand = Demand {
             is_visible: self.sight == Sight::Clear,
             has_records: self.demand.has_records || !self.gateways.is_empty(),
-            has_recorded_trouble: self.demand.has_recorded_trouble || self.history.open().next().is_some(),
+            has_recorded_trouble: self.demand.has_recorded_trouble
+                || self.history.open().next().is_some()
+                || self.notifier.follows_gateway(),
             ..self.demand.clone()
         };
         for task in self.schedule.due(&self.monitor, demand, self.now) {
@@ -265,6 +270,16 @@ impl Page {
         let observations =
             self.history.observations(&keys(&self.cluster), last_booking, calendar_ms(self.now), self.now);
         self.monitor.handle(observations, self.now);
+
+        let reaches_node = |number: &usize| {
+            let page = self.replicas.get(number).and_then(Replica::current_page);
+            page.is_some_and(|page| page.reaches_node != Some(false))
+        };
+        let origins: Vec<_> = (0..self.gateways.len()).map(origin).collect();
+        let in_doubt: Vec<_> = (0..self.gateways.len()).filter(|number| !reaches_node(number)).map(origin).collect();
+        let states = self.history.gateway_states(&origins, &in_doubt, calendar_ms(self.now));
+        let alert = self.notifier.poll_gateways(&states, self.delay, self.is_quiet, self.now);
+        self.gateway_alerts.extend(alert.map(|alert| (self.now, alert)));
     }
 
     /// Brings the history up to date without telling the monitor.

@@ -205,7 +205,11 @@ pub fn stories_with_hints() -> impl Strategy<Value = Story> {
 /// Stories in which something happens to the gateways too. Travellers use all that run.
 pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
     let with_gateways = stories().prop_filter("no gateway", |story| story.gateways > 0);
-    let course = prop_oneof![Just(Course::Lasting), (1..90_u64).prop_map(Course::Passing)];
+    let course = prop_oneof![
+        Just(Course::Lasting),
+        (1..90_u64).prop_map(Course::Passing),
+        (2..40_u64, 2..40_u64).prop_map(|(on, off)| Course::Recurring { on, off }),
+    ];
     (with_gateways, 0..3_usize, 0..3, 0..120_u64, course).prop_map(|(story, gateway, kind, begins, course)| {
         let mishap = match kind {
             _ if story.gateways == 1 => Mishap::Redeployed,

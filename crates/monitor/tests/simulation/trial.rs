@@ -2,11 +2,12 @@
 //!
 //! 1. What is said about bookings is true.
 //! 2. What is called spare can be stopped, also in the further course of a fault that recurs.
-//! 3. No node is blamed that has no fault, and a lasting problem has one incident, one alert and one all-clear.
+//! 3. No node or gateway is blamed that has no fault, and a lasting problem has one incident, one alert and one all-clear.
 //! 4. The first remedy makes nothing worse, and all of them restore bookings.
 //! 5. Without a fault there is no incident, no alert and no doubt.
 //! 6. The record has a stop of bookings only when there was one.
 
+mod gateways;
 mod remedies;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -51,6 +52,8 @@ struct Trial<'a> {
     began: Timestamp,
     /// The newest first.
     truths: VecDeque<Truth>,
+    /// The seconds in which each gateway was dead, or reached no node.
+    unusable: BTreeSet<(usize, u64)>,
     /// The second in which a fault last began or ended.
     changed: u64,
     /// The nodes that each observer has called unstable.
@@ -68,6 +71,7 @@ pub fn tell(story: &Story) -> Verdict {
         trial.pass(1);
         trial.bookings_are_as_said()?;
         trial.alerts_are_true()?;
+        trial.a_dead_gateway_is_told()?;
         trial.no_innocent_node_is_blamed()?;
         if trial.second() >= trial.settles_at() && trial.has_news() {
             trial.what_is_called_spare_can_be_stopped()?;
@@ -81,7 +85,8 @@ pub fn tell(story: &Story) -> Verdict {
     trial.stops_are_recorded_as_they_were()?;
     trial.a_lasting_fault_is_one_incident()?;
     trial.the_remedies_restore_bookings()?;
-    trial.all_ends_are_told()
+    trial.all_ends_are_told()?;
+    trial.alerts_about_gateways_were_true()
 }
 
 impl<'a> Trial<'a> {
@@ -101,6 +106,7 @@ impl<'a> Trial<'a> {
             page,
             colleague: None,
             truths: VecDeque::new(),
+            unusable: BTreeSet::new(),
             changed: 0,
             unstable: BTreeSet::new(),
             checked: BTreeSet::new(),
@@ -139,6 +145,7 @@ impl<'a> Trial<'a> {
                 colleague.pass_beside(&mut self.page);
             }
             self.note_unstable_nodes();
+            self.note_unusable_gateways();
         }
     }
 
