@@ -167,7 +167,7 @@ impl Client {
         self.0.driver.command(failover::Failover::site_responded);
     }
 
-    /// Returns when a gateway last responded as itself, and not a proxy in its place.
+    /// Returns when a gateway last responded for a node that it lists, and not a proxy in its place.
     #[doc(hidden)]
     pub fn gateway_sighted_at(&self) -> Option<failover::Timestamp> {
         self.0.driver.gateways().sighted_at()

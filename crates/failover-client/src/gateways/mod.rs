@@ -62,7 +62,7 @@ struct Shared {
     membership: Weak<dyn Membership>,
     ways: RefCell<BTreeMap<NodeUrl, Ways>>,
     on_sighting: RefCell<Option<SightingListener>>,
-    /// When a response last came that only a gateway can have written.
+    /// When a response last came that only a gateway can have written, which lists the node.
     sighted_at: Cell<Option<Timestamp>>,
     /// The tasks that wait for the next change of the list.
     waiters: RefCell<Vec<oneshot::Sender<()>>>,

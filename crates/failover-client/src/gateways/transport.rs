@@ -408,7 +408,9 @@ impl Gateways {
 
     fn report_list_version(&self, response: &Response, gateway_error: Option<GatewayError>, destination: &Destination) {
         let Some(edition) = response.header(LIST_VERSION_HEADER) else { return };
-        self.0.sighted_at.set(Some(self.now()));
+        if gateway_error != Some(GatewayError::NotListed) {
+            self.0.sighted_at.set(Some(self.now()));
+        }
         let Some(listener) = self.0.on_sighting.borrow().clone() else { return };
 
         let missing = match (gateway_error, &destination.node) {

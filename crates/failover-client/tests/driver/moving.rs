@@ -107,6 +107,19 @@ fn a_gateway_that_does_not_list_the_node_passes_even_a_write_without_a_key_on_to
     assert_eq!(writes.last().map(Request::url), Some("http://b.test/node/0/x?node-key=Nice"));
 }
 
+#[test]
+fn a_gateway_is_no_sign_of_a_way_to_a_node_that_it_does_not_list() {
+    for (status, error, is_sighted) in [(503, "node_not_listed", false), (502, "node_unreachable", true)] {
+        let mut stage = Stage::new(0);
+        let body = format!(r#"{{"error":"{error}"}}"#);
+        stage.script_url("http://a.test", Rc::new(move |_| json_with(status, &body, "X-Node-List", "old")));
+
+        list(&stage, &["http://a.test"], &[("/node/3", "/node/0", Some("Nice"))]);
+        stage.advance(100);
+        assert_eq!(stage.api.gateway_sighted_at().is_some(), is_sighted, "{error}");
+    }
+}
+
 /// Regression test: behind a balancer, a healthy node was called down and unstable.
 #[test]
 fn a_node_that_only_every_third_gateway_behind_one_address_lists_stays_healthy() {
