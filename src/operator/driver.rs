@@ -35,6 +35,8 @@ pub(super) struct Driver {
 struct State {
     /// It counts the lists of nodes and gateways. An answer for an earlier one is dropped.
     list: u32,
+    /// The machines of that list.
+    ids: Vec<String>,
     monitor: Monitor,
     schedule: Schedule,
     notifier: Option<Notifier>,
@@ -57,6 +59,7 @@ impl Driver {
             is_admin.then(Alerts::from_browser).map(|alerts| (alerts, alerts.watch_while_hidden(operator.api)));
         let state = StoredValue::new(State {
             list: 0,
+            ids: Vec::new(),
             monitor: Monitor::new(0, operator.api.now()),
             schedule: Schedule::default(),
             notifier: None,
@@ -154,10 +157,11 @@ impl Driver {
 
         self.state.update_value(|state| {
             state.list = list;
+            let before = std::mem::replace(&mut state.ids, self.operator.ids());
             state.monitor = Monitor::new(self.operator.cluster.nodes().with(Vec::len), now);
             state.schedule = Schedule::default();
             if let Some(notifier) = &mut state.notifier {
-                notifier.begin_list(now);
+                notifier.begin_list(|node| state.ids.iter().position(|id| Some(id) == before.get(node)), now);
             }
             state.records = records;
             state.shared = History::default();

@@ -23,6 +23,7 @@ pub struct Alert {
 #[derive(Debug)]
 pub struct Notifier {
     started: Timestamp,
+    polled_at: Timestamp,
     /// For how long an earlier page had held an alert back.
     carried_over: Option<Duration>,
     known: BTreeMap<Key, Known>,
@@ -66,6 +67,7 @@ impl Notifier {
     pub const fn new(pending_for: Option<Duration>, now: Timestamp) -> Self {
         Self {
             started: now,
+            polled_at: now,
             carried_over: pending_for,
             known: BTreeMap::new(),
             outages: BTreeMap::new(),
@@ -73,19 +75,27 @@ impl Notifier {
         }
     }
 
-    /// Forgets what was told about nodes, because their positions may mean other machines in a new list. An alert that is waiting
-    /// keeps its time, as it does over a reload.
-    pub fn begin_list(&mut self, now: Timestamp) {
+    /// Takes a new list, which has each machine of the old one at this `position`. Of the problems of nodes, only those are kept that
+    /// wait for their all-clear: the others are found and told anew. An alert that is waiting keeps its time, as it does over a reload.
+    pub fn begin_list(&mut self, position: impl Fn(usize) -> Option<usize>, now: Timestamp) {
         let waiting = self.known.values().filter(|known| !known.is_told());
         if let Some(waited) = waiting.map(|known| known.waited(now)).max() {
             self.carried_over = Some(waited);
             self.started = now;
         }
-        self.known.retain(|key, _| key.is_of_bookings() || *key == Key::Offline);
+
+        let moved = |(key, known): (Key, Known)| {
+            let awaits_all_clear = known.is_told() && known.last_seen < self.polled_at;
+            let key = key.in_list(&position).filter(|key| awaits_all_clear || key.nodes().is_empty())?;
+            Some((key, Known { problem: Problem { key, ..known.problem }, ..known }))
+        };
+        self.known = std::mem::take(&mut self.known).into_iter().filter_map(moved).collect();
     }
 
     /// Returns what to tell now. While it `is_quiet`, news waits. Call it every second.
     pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
+        self.polled_at = now;
+
         // An alert says whether bookings continue, and cannot be corrected as a page can.
         let may_have_stopped =
             status.problem(Key::Stopped).is_some_and(|stop| !stop.is_confirmed && stop.clearing_since.is_none());

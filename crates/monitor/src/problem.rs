@@ -52,6 +52,24 @@ impl Key {
         }
     }
 
+    /// Returns the key in another list, in which each node has this `position`; `None` if that lacks one of its nodes.
+    pub(crate) fn in_list(self, position: impl Fn(usize) -> Option<usize>) -> Option<Self> {
+        Some(match self {
+            Self::Offline | Self::Stopped | Self::FailingBookings => self,
+            // These are faults of the list itself.
+            Self::UnlistedDown | Self::Misconfigured(_) => return None,
+            Self::Absent(node) => Self::Absent(position(node)?),
+            Self::CutOff(node) => Self::CutOff(position(node)?),
+            Self::FailingCalls(node) => Self::FailingCalls(position(node)?),
+            Self::Lagging(node) => Self::Lagging(position(node)?),
+            Self::Unstable(node) => Self::Unstable(position(node)?),
+            Self::Slow(node) => Self::Slow(position(node)?),
+            Self::Link(one, other) => {
+                Self::Link(position(one)?.min(position(other)?), position(one)?.max(position(other)?))
+            }
+        })
+    }
+
     pub const fn is_of_bookings(self) -> bool {
         matches!(self, Self::Stopped | Self::FailingBookings)
     }

@@ -235,6 +235,21 @@ fn after_a_change_of_the_list_nodes_are_told_again_and_a_stop_only_once() {
     assert_eq!(page.told(Key::Stopped), (1, 1));
 }
 
+/// Regression test: a node that had just returned when the nodes were renamed never got its all-clear.
+#[test]
+fn an_all_clear_follows_its_machine_into_another_list() {
+    for position in [Some(2), Some(1), None] {
+        let mut page = with(&[(2, Killed)]);
+        page.cluster.defects.clear();
+        page.pass_until(|status| status.problems.is_empty());
+        page.begin_list_with(|_| position);
+        page.pass(60);
+
+        let ended: Vec<_> = page.alerts.iter().flat_map(|alert| &alert.ended).map(|problem| problem.key).collect();
+        assert_eq!(ended, Vec::from_iter(position.map(Key::Absent)));
+    }
+}
+
 #[test]
 fn an_alert_that_waits_for_its_delay_keeps_its_time_over_a_change_of_the_list() {
     let mut page = with(&[]);

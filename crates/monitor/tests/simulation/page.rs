@@ -180,9 +180,14 @@ impl Page {
 
     /// Takes a new list of the same machines.
     pub fn begin_list(&mut self) {
+        self.begin_list_with(Some);
+    }
+
+    /// Takes a new list, which has each machine at this `position`.
+    pub fn begin_list_with(&mut self, position: impl Fn(usize) -> Option<usize>) {
         self.monitor = Monitor::new(self.cluster.nodes().len(), self.now);
         self.schedule = Schedule::default();
-        self.notifier.begin_list(self.now);
+        self.notifier.begin_list(position, self.now);
         self.revision = 0;
     }
 
