@@ -84,12 +84,12 @@ texts! {
         /// Begins a sentence. Value: the nodes with the article that French requires.
         bad_successors: Counted<1> =
             Counted {
-                one: t("{0} a un problème et pourrait devenir leader\u{a0}: les réservations seraient alors lentes, ou échoueraient."),
-                many: t("{0} ont des problèmes, et l’un d’eux pourrait devenir leader\u{a0}: les réservations seraient alors lentes, ou échoueraient."),
+                one: t("{0} a un problème, ou vient d’en avoir, et pourrait devenir leader\u{a0}: les réservations risqueraient alors d’être lentes, ou d’échouer."),
+                many: t("{0} ont des problèmes, ou viennent d’en avoir, et l’un d’eux pourrait devenir leader\u{a0}: les réservations risqueraient alors d’être lentes, ou d’échouer."),
             },
             Counted {
-                one: t("{0} has a problem and may become the leader. Bookings would then be slow, or fail."),
-                many: t("{0} have problems, and one of them may become the leader. Bookings would then be slow, or fail."),
+                one: t("{0} has a problem, or has just had one, and may become the leader. Bookings may then be slow, or fail."),
+                many: t("{0} have problems, or have just had them, and one of them may become the leader. Bookings may then be slow, or fail."),
             };
         choose_successor =
             "Choisissez d’abord «\u{a0}Remplacer le leader\u{a0}» sur la page Cluster.",
@@ -98,6 +98,9 @@ texts! {
         slow_leader: Template<1> =
             t("Le {0} est lent. Tant qu’il sera leader, toutes les réservations peuvent l’être aussi."),
             t("{0} is slow. While it leads, all bookings may be slow too.");
+        shaky_leader: Template<1> =
+            t("Le {0} vient d’avoir plusieurs fois le même problème. S’il revient, les réservations peuvent s’interrompre."),
+            t("{0} has just had the same problem more than once. If that returns, bookings may be interrupted.");
         cannot_lead_title: Template<1> = t("Le {0} ne peut plus devenir leader"), t("{0} can no longer become the leader");
         none_to_spare =
             "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations peuvent s’interrompre.",

@@ -176,7 +176,9 @@ impl Status {
 
     /// Returns whether bookings may be slow or fail while this node leads. Every booking waits for the leader.
     pub fn would_lead_badly(&self, node: usize) -> bool {
-        self.nodes.get(node).is_some_and(|state| state.is_slow() || self.usability(node) < Usability::Usable)
+        self.nodes
+            .get(node)
+            .is_some_and(|state| state.is_slow() || state.has_relapsed || self.usability(node) < Usability::Usable)
     }
 
     /// Returns the nodes that would lead badly, and that the cluster may choose by itself if `node` gives the lead up.
@@ -189,7 +191,7 @@ impl Status {
     }
 
     /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.
-    /// One that every gateway can use is preferred, and then one that is not slow.
+    /// One that every gateway can use is preferred, and then one that is not slow and has not relapsed.
     ///
     /// # Errors
     /// Returns the reason if none can.
@@ -197,7 +199,7 @@ impl Status {
         let able = candidates.iter().copied().filter(|node| self.can_lead(*node).is_ok());
         let rank = |node: &usize| {
             let node = &self.nodes[*node];
-            (node.is_unusable_somewhere, node.is_slow(), node.lag.unwrap_or(u64::MAX))
+            (node.is_unusable_somewhere, node.is_slow() || node.has_relapsed, node.lag.unwrap_or(u64::MAX))
         };
         if let Some(best) = able.min_by_key(rank) {
             return Ok(best);

@@ -94,6 +94,8 @@ pub struct NodeStatus {
     pub elsewhere: Elsewhere,
     /// It is blamed for bookings that have failed through the observer itself.
     pub is_blamed_here: bool,
+    /// One of its problems has returned within the last minute, if not often enough to make it unstable.
+    pub has_relapsed: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
@@ -134,7 +136,7 @@ impl NodeStatus {
     }
 
     /// Returns whether it is slow, in maintenance or not.
-    pub(crate) fn is_slow(&self) -> bool {
+    pub fn is_slow(&self) -> bool {
         self.problems.iter().chain(&self.excused).any(|problem| matches!(problem.key, Key::Slow(_)))
     }
 

@@ -396,7 +396,7 @@ mod tests {
         assert_eq!([said(leader, &well(5)), said(2, &status)], [""; 2]);
         assert_eq!(
             said(leader, &status),
-            "Node 2 has a problem and may become the leader. Bookings would then be slow, or fail. \
+            "Node 2 has a problem, or has just had one, and may become the leader. Bookings may then be slow, or fail. \
              First select “Replace the leader” on the page Cluster."
         );
     }

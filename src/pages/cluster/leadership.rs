@@ -287,8 +287,11 @@ fn doubt(target: usize, status: &Status, may_have_unknown_needs: bool) -> Option
     if may_have_unknown_needs && !status.do_all_forward() {
         return Some(maintenance().may_miss_leader.fill([&node_name(target)]));
     }
-    // A node that would lead badly for any other reason is refused.
-    status.would_lead_badly(target).then(|| maintenance().slow_leader.sentence([&node_name(target)]))
+
+    // A node that would lead badly for any other reason than these two is refused.
+    let is_slow = status.nodes.get(target).is_some_and(monitor::NodeStatus::is_slow);
+    let warning = if is_slow { &maintenance().slow_leader } else { &maintenance().shaky_leader };
+    status.would_lead_badly(target).then(|| warning.sentence([&node_name(target)]))
 }
 
 /// Renders the confirmation, which states the cost of the change. It gives way to a refusal while something stands against that.

@@ -3,6 +3,7 @@
 use failover::{FailureReason, Timestamp};
 use monitor::{Bookings, Key, Member, Observation, Obstacle, Pace, ReadOutcome, Remainder, Remedy};
 
+use crate::cases::with;
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
 use crate::gateway::Gateway;
@@ -408,4 +409,22 @@ fn a_leader_that_nobody_seems_to_reach_is_not_to_be_stopped_while_its_log_grows(
         "{while_growing:?}"
     );
     assert_eq!(remedies_after(&mut [1_040; 20].into_iter()).last(), Some(&Remedy::Stop));
+}
+
+/// Regression test: "Travellers notice nothing", and the next dropout of the new leader stopped all bookings.
+#[test]
+fn a_node_that_has_just_had_the_same_problem_twice_is_a_bad_successor_for_a_minute() {
+    let mut page = with(&[]);
+    for bad in [vec![], vec![2]] {
+        page.cluster.defects.push((2, Hidden));
+        page.pass(15);
+        page.cluster.defects.clear();
+        page.pass_until(|status| status.problems.is_empty());
+        page.pass(10);
+        assert_eq!(page.status().bad_successors_of(0), bad);
+    }
+    assert_eq!(page.status().successor(&[2, 1]), Ok(1));
+
+    page.pass(60);
+    assert!(page.status().bad_successors_of(0).is_empty());
 }
