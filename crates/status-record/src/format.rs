@@ -158,7 +158,7 @@ impl Entry {
     pub(crate) fn incident(&self, nodes: Vec<String>) -> Incident {
         let subject = nodes.into_iter().chain(self.gateway.clone()).collect();
         Incident {
-            ended: self.ended,
+            ended: self.ended.map(|at| at.max(self.began)),
             cause: self.cause.clone(),
             source: Source::Gateways,
             clock: self.clock,

@@ -296,9 +296,11 @@ fn cut_to(incidents: &mut Vec<Incident>, known: Range<u64>) {
     incidents.retain(|one| one.span().end >= known.start);
     for incident in incidents {
         incident.may_go_on = incident.is_open();
-        incident.ended.get_or_insert(known.end);
         if incident.kind == Kind::Watched {
             incident.began = incident.began.max(known.start);
         }
+
+        // The browser only estimates the gateway's clock, so the newest entry may seem to begin after it was heard.
+        incident.ended.get_or_insert(known.end.max(incident.began));
     }
 }

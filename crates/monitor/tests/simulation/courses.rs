@@ -248,3 +248,14 @@ fn the_old_word_of_a_slow_node_does_not_make_a_sound_one_cut_off() {
     let hinting = vec![0, 1, 2, 3];
     tell(&Story { size: 4, hinting, faults, colleague_opens: Some(56), ..Story::default() }).expect("all holds");
 }
+
+/// Regression test: an entry ended before it began, and the merge panicked.
+#[test]
+fn the_record_of_a_gateway_that_keeps_crashing_during_a_stop_can_be_merged() {
+    let isolated = |(node, begins)| Fault { node, defect: Defect::Isolated, begins, course: Course::Lasting };
+    let faults = [(1, 12), (0, 11), (2, 12)].map(isolated).into();
+
+    let mishap = Some((Mishap::Dead(2), 95, Course::Recurring { on: 10, off: 2 }));
+    tell(&Story { size: 3, gateways: 3, is_spread: true, faults, has_mistakes: true, mishap, ..Story::default() })
+        .expect("all holds");
+}
