@@ -191,15 +191,15 @@ impl Status {
     }
 
     /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.
-    /// One that every gateway can use is preferred, and then one that is not slow and has not relapsed.
+    /// One that every gateway can use is preferred, and then one that would not lead badly.
     ///
     /// # Errors
     /// Returns the reason if none can.
     pub fn successor(&self, candidates: &[usize]) -> Result<usize, Obstacle> {
         let able = candidates.iter().copied().filter(|node| self.can_lead(*node).is_ok());
         let rank = |node: &usize| {
-            let node = &self.nodes[*node];
-            (node.is_unusable_somewhere, node.is_slow() || node.has_relapsed, node.lag.unwrap_or(u64::MAX))
+            let state = &self.nodes[*node];
+            (state.is_unusable_somewhere, self.would_lead_badly(*node), state.lag.unwrap_or(u64::MAX))
         };
         if let Some(best) = able.min_by_key(rank) {
             return Ok(best);

@@ -94,7 +94,7 @@ pub struct NodeStatus {
     pub elsewhere: Elsewhere,
     /// It is blamed for bookings that have failed through the observer itself.
     pub is_blamed_here: bool,
-    /// One of its problems has returned within the last minute, if not often enough to make it unstable.
+    /// One of its problems has returned within the last minute. It need not be unstable yet.
     pub has_relapsed: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
