@@ -75,6 +75,12 @@ texts! {
         bottleneck: Template<1> =
             t("Une passerelle ne peut compter que sur {0}."),
             t("A gateway can count only on {0}.");
+        suspected: Counted<1> =
+            Counted {
+                one: t("{0} n’a pas pris les dernières réservations"),
+                many: t("{0} n’ont pas pris les dernières réservations"),
+            },
+            Counted { one: t("{0} has failed the last bookings"), many: t("{0} have failed the last bookings") };
         may_not_forward =
             "Rien n’indique que les autres nœuds relaient les réservations à un leader hors de portée des voyageurs.",
             "The other nodes might not forward bookings to a leader that travellers cannot use.";

@@ -14,6 +14,7 @@ mod reliance;
 mod repetitions;
 mod shutout;
 mod stand_ins;
+mod suspicions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,6 +43,7 @@ pub(crate) use repetitions::Unserved;
 pub use repetitions::remember;
 use repetitions::{Repetitions, Row};
 use shutout::Shutout;
+use suspicions::Suspicions;
 
 /// What a record takes of the attempts to book, or to read.
 #[derive(Clone, Copy, Debug, Default)]
@@ -63,6 +65,7 @@ pub struct Ledger {
     explained: Streak,
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
+    suspicions: Suspicions,
     /// The nodes whose last attempt has failed, whoever was at fault.
     failing: BTreeSet<usize>,
     repetitions: Repetitions,
@@ -351,6 +354,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
+            suspected: self.suspicions.review(now),
             needs: self.reliance.review(&self.outcomes, now),
             misses_gateway,
         }
@@ -406,6 +410,7 @@ impl Ledger {
             !has_other_problem(*node, status)
                 && (!is_electing || suspect.excuse_since(now.saturating_sub(LOSS_SHOWS_WITHIN)))
         });
+        self.suspicions.forget(|node| status.is_stopped() || is_gone(node, status));
         self.repetitions.review(|node| is_electing || has_other_problem(node, status), now);
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
@@ -450,6 +455,9 @@ impl Ledger {
         }
         if is_fault_of_node {
             self.suspects.entry(node).or_default().fail(attempt, self.are_gateways_parted, now);
+            if self.are_gateways_parted {
+                self.suspicions.fail(node, attempt, now);
+            }
         }
 
         let Some(booking) = attempt.booking.filter(|_| row.is_some() || is_fault_of_node) else {
@@ -474,6 +482,7 @@ impl Ledger {
         if let Some(suspect) = self.suspects.get_mut(&node) {
             suspect.serve(now);
         }
+        self.suspicions.forget(|suspected| suspected == node);
         self.serve(node, booking, now);
     }
 

@@ -31,6 +31,7 @@
 //! | `bookings::excuses` | which known problems account for them |
 //! | `bookings::reliance` | which nodes travellers depend on |
 //! | `bookings::stand_ins` | whether they fall back on one that is out of service |
+//! | `bookings::suspicions` | which nodes they cannot count on while gateways do not hear each other |
 //! | `bookings::outage` | when failures at several steps are one problem |
 //! | `bookings::shutout` | when travellers do not get as far as an attempt |
 //! | `reads` | which nodes fail what a traveller has to do before booking |

@@ -316,6 +316,7 @@ impl Monitor {
             relied_on: needs.relied_on(&nodes),
             ways_to_leader: ReliedOn::new(),
             needs,
+            suspected: self.tracks.experience.suspected.clone(),
             nodes,
             problems,
             advice: Vec::new(),
@@ -353,6 +354,7 @@ impl Monitor {
         };
         status.total -= repeated.saturating_sub(status.unlisted_down());
         status.undecided.extend(diagnosis.unproven_links.iter().map(|&(one, other)| Key::Link(one, other)));
+        status.relied_on.extend(status.needed_beside_suspected());
         status.ways_to_leader = status.find_ways_to_leader();
         status.advice = status.find_advice();
         status

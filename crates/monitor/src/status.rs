@@ -184,7 +184,9 @@ pub struct Status {
     pub stops_recur: bool,
     /// What a gateway records of its travellers.
     pub needs: Needs,
-    /// What follows from that for the nodes that run, whatever the majority.
+    /// See [`crate::Experience::suspected`].
+    pub suspected: BTreeSet<usize>,
+    /// What follows from these for the nodes that run, whatever the majority.
     pub relied_on: ReliedOn,
     /// The groups of nodes of which one has to remain, so that bookings get to this leader or the next.
     pub(crate) ways_to_leader: ReliedOn,

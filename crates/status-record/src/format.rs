@@ -53,6 +53,9 @@ pub struct Page {
     /// See [`monitor::Needs::stand_ins`]. Earlier versions do not say.
     #[serde(default)]
     pub stand_ins: BTreeSet<usize>,
+    /// See [`monitor::Experience::suspected`]. Earlier versions do not say.
+    #[serde(default)]
+    pub suspected: BTreeSet<usize>,
     /// When a booking last succeeded through this gateway.
     pub last_booking: Option<u64>,
     /// When a booking last succeeded through any gateway that this one has heard since its start. Earlier versions do not say.

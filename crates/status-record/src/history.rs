@@ -29,9 +29,12 @@ pub struct History {
     pub usable_everywhere: Option<BTreeSet<String>>,
     /// The nodes that any gateway takes for the leader now.
     pub leaders: BTreeSet<String>,
+    /// Travellers need at least one node of each.
     pub relied_on: Vec<Reliance>,
     /// One for each node that travellers need if it is out of service.
     pub stand_ins: Vec<Reliance>,
+    /// One for each node that a gateway suspects of failing bookings.
+    pub suspected: Vec<Reliance>,
     /// By the word of any gateway that answers.
     pub unserved: UnservedVisitors,
     /// When any gateway has doubted that travellers were served.
@@ -52,7 +55,7 @@ pub struct History {
     pub ahead_ms: i64,
 }
 
-/// The travellers of a gateway need at least one of some nodes.
+/// Some nodes on which it depends whether the travellers of a gateway are served.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reliance {
     pub gateway: String,
@@ -95,12 +98,16 @@ impl History {
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
         forget_first_signs_of_stops(&mut incidents);
 
-        let (mut relied_on, mut stand_ins) = (Vec::new(), Vec::new());
+        let (mut relied_on, mut stand_ins, mut suspected) = (Vec::new(), Vec::new(), Vec::new());
         for (replica, witness) in replicas.iter().zip(&witnesses) {
             let unheard_since = replica.is_lost().then_some(witness.heard_at);
             let reliance = |nodes| Reliance { gateway: replica.origin.clone(), nodes, unheard_since };
-            relied_on.extend(replica.relied_on(machines).map(reliance));
-            stand_ins.extend(replica.stand_ins(machines).into_iter().map(|node| reliance(vec![node])));
+            let each =
+                |positions| replica.machines_at(positions, machines).into_iter().map(|node| reliance(vec![node]));
+            let page = replica.page();
+            relied_on.extend(page.relied_on.iter().map(|group| reliance(replica.machines_at(group, machines))));
+            stand_ins.extend(each(&page.stand_ins));
+            suspected.extend(each(&page.suspected));
         }
 
         let current_pages = replicas.iter().filter_map(|replica| replica.current_page());
@@ -118,6 +125,7 @@ impl History {
             leaders: failover::sort::collect(witnesses.iter().filter_map(|witness| witness.leader.clone())),
             relied_on,
             stand_ins,
+            suspected,
             unserved: current_pages.map(|page| page.unserved).fold(UnservedVisitors::default(), UnservedVisitors::or),
             doubts: witnesses.iter().flat_map(|witness| witness.doubts.iter()).collect(),
             node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),

@@ -92,6 +92,7 @@ impl Replica {
             ids: Vec::new(),
             relied_on: monitor::ReliedOn::new(),
             stand_ins: BTreeSet::new(),
+            suspected: BTreeSet::new(),
             bookings: self.page.bookings.clone(),
             last_booking: None,
             last_booking_anywhere: None,
@@ -178,17 +179,10 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
-    /// Returns the groups of machines that its travellers rely on.
-    pub(crate) fn relied_on(&self, machines: &Machines<'_>) -> impl Iterator<Item = Vec<String>> {
+    /// Returns the machines at these positions of the gateway's list.
+    pub(crate) fn machines_at(&self, positions: &BTreeSet<usize>, machines: &Machines<'_>) -> Vec<String> {
         let nodes = self.nodes(machines);
-        let groups = self.page.relied_on.iter();
-        groups.map(move |group| group.iter().filter_map(|position| nodes.get(*position)?.clone()).collect())
-    }
-
-    /// Returns the machines that have stood in for others there.
-    pub(crate) fn stand_ins(&self, machines: &Machines<'_>) -> Vec<String> {
-        let nodes = self.nodes(machines);
-        self.page.stand_ins.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
+        positions.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
     }
 
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.

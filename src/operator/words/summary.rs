@@ -172,7 +172,12 @@ fn statements(status: &Status) -> Vec<String> {
     }
     let bottleneck = status.bottleneck();
     if !bottleneck.is_empty() {
-        sentences.push(problems().bottleneck.fill([&with_article(&bottleneck)]));
+        let suspected = Vec::from_iter(status.suspected.iter().copied());
+        sentences.push(if suspected.is_empty() {
+            problems().bottleneck.fill([&with_article(&bottleneck)])
+        } else {
+            about(problems().suspected, &suspected) + "."
+        });
     }
     sentences
         .extend(others.iter().filter(|(_, nodes)| !nodes.is_empty()).map(|(form, nodes)| about(*form, nodes) + "."));

@@ -83,6 +83,25 @@ fn a_gateway_does_not_believe_that_a_node_serves_which_has_failed_there_while_th
 }
 
 #[test]
+fn a_node_that_fails_several_travellers_is_suspected_only_while_gateways_are_parted_and_until_it_takes_a_booking() {
+    let page = after(0, &[]);
+    for (is_parted, travellers, suspected) in [(true, 2, 1), (true, 1, 0), (false, 2, 0)] {
+        let mut ledger = Ledger::default();
+        ledger.hear(&[Account { is_outdated: is_parted, ..Account::default() }], page.status());
+        for at in 10..=15 {
+            let attempt = Attempt { caller: Some(at % travellers), ..keyed(at, Outcome::Failed) };
+            ledger.count(&[(0, attempt)], page.status(), second(at));
+        }
+
+        ledger.hear(&[Account::default()], page.status());
+        assert_eq!(ledger.review(second(100)).suspected.len(), suspected, "{is_parted}, {travellers}");
+
+        ledger.count(&[(0, keyed(101, Outcome::Succeeded))], page.status(), second(101));
+        assert_eq!(ledger.review(second(101)).suspected.len(), 0);
+    }
+}
+
+#[test]
 fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
     let (well, missing) = (after(0, &[]), after(30, &[(0, Killed)]));
     let mut ledger = Ledger::default();

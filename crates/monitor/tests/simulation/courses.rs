@@ -185,6 +185,26 @@ fn nodes_that_keep_failing_bookings_have_no_all_clear_while_a_gateway_does_not_h
     }
 }
 
+/// Regression test: no gateway could blame the other nodes, and the only one that took bookings was called spare.
+#[test]
+fn the_only_node_that_takes_bookings_is_no_spare_while_a_gateway_does_not_hear_the_others() {
+    let courses = [(0, Course::Lasting), (30, Course::Recurring { on: 29, off: 34 })];
+    for (effect, (begins, course)) in
+        [Effect::Hang, Effect::Fail].into_iter().flat_map(|one| courses.map(|other| (one, other)))
+    {
+        let defect = Defect::Requests(Class::Bookings, effect, 100);
+        for (size, gateways, deaf) in [(3, 2, 0), (3, 2, 1), (3, 3, 2), (5, 2, 0), (5, 3, 1)] {
+            let failing = (0..size).filter(|node| *node != 1);
+            let faults = failing.map(|node| Fault { node, defect, begins: 17, course: Course::Lasting }).collect();
+            let mishap = Some((Mishap::Deaf(deaf), begins, course));
+            let story =
+                Story { size, gateways, is_spread: true, faults, has_mistakes: true, mishap, ..Story::default() };
+            let verdict = tell(&story);
+            assert!(verdict.is_ok(), "{verdict:?} in {story:?}");
+        }
+    }
+}
+
 /// Regression test: "One may fail" for 18 s, above a list in which the node was lagging.
 #[test]
 fn a_node_that_the_gateway_finds_lagging_is_no_spare_before_the_page_has_found_that_too() {

@@ -53,6 +53,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
     let Status { bookings, unserved, .. } = *observer.status();
+    let suspected = observer.status().suspected.clone();
     let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 
@@ -72,6 +73,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
         ids,
         bookings: bookings.as_str().to_owned(),
         unserved,
+        suspected,
         reaches_node,
         is_full: turned_away.is_full,
         refuses_pages: turned_away.refuses_pages,

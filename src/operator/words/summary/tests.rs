@@ -273,6 +273,16 @@ fn the_nodes_that_a_gateway_depends_on_are_named_and_not_to_be_stopped() {
 }
 
 #[test]
+fn nodes_that_are_suspected_of_failing_bookings_are_the_reason_to_keep_the_other() {
+    let mut status = well(3);
+    (status.suspected, status.relied_on) = ([0, 1].into(), [[2].into()].into());
+
+    let [title, _, explanation, _] = told(&status);
+    assert_eq!(title, "Bookings continue. Nodes 0 and 1 have failed the last bookings.");
+    assert!(explanation.ends_with("Do not stop node 2."), "{explanation}");
+}
+
+#[test]
 fn travellers_whom_no_node_has_served_are_the_title() {
     let mut status = well(3);
     (status.bookings, status.unserved.by_nodes) = (Bookings::Unknown, true);
