@@ -22,12 +22,13 @@ use axum::response::Response;
 use axum::routing::any;
 use futures_util::FutureExt as _;
 use http_body_util::Full;
+use tokio::sync::OnceCell;
 use tokio::sync::watch::Receiver;
 use tokio::time::timeout;
 
 use crate::attempts::{Attempt, Reading};
 use crate::cause::Cause;
-use crate::check::CHECK_TIMEOUT;
+use crate::check::{CHECK_EVERY, CHECK_TIMEOUT};
 use crate::configuration::{Configuration, NodeAddress};
 use crate::contract::{self, Route};
 use crate::failure::Failure;
@@ -48,10 +49,15 @@ pub(crate) const PREFIX: &str = "/node/";
 /// default of the pages, and a page that gives up earlier cancels its call.
 const CALL_TIMEOUT: Duration = Duration::from_millis(site_config::REQUEST_TIMEOUT_MS.most as u64);
 
+/// How long a call with an unknown key waits for the nodes, and then for the other gateways. A page gives a health check one second.
+const COMPARED_WITHIN: Duration = Duration::from_millis(200);
+
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
     /// The other gateways, whose keys are valid here too for the nodes that both list.
     pub siblings: Vec<Sibling>,
+    /// Set once the lists have been compared for a call.
+    compared: OnceCell<()>,
     pub strays: Strays,
     /// What stands for the address of each node in the lineup.
     aliases: Vec<String>,
@@ -99,7 +105,7 @@ async fn handle(
     let caller = Caller { address: client.ip().to_canonical(), is_secure: false, is_forwarded: false };
     let (head, body) = request.into_parts();
     let uri = head.uri.clone();
-    let target = gateway.target_of(&uri).unwrap_or(Target::NoSuchCall);
+    let target = gateway.target_of(&uri).await.unwrap_or(Target::NoSuchCall);
 
     let mut response = match request::read_body(body).await {
         Ok(body) => gateway.answer(target, head, body, caller, None).await,
@@ -122,6 +128,7 @@ impl Gateway {
         Ok(Self {
             nodes: configuration.labels().enumerate().map(node).collect(),
             siblings: siblings::of(configuration, previous.map_or(&[], |previous| &previous.siblings))?,
+            compared: OnceCell::new(),
             strays: Strays::new(),
             aliases: configuration.aliases.clone(),
             edition: HeaderValue::try_from(&configuration.listing.edition).map_err(io::Error::other)?,
@@ -139,13 +146,13 @@ impl Gateway {
 
     /// Returns what a request such as `/node/1/api/health` asks for; `None` if it is not below `/node/`. A key takes precedence
     /// over the position.
-    pub fn target_of<'a>(&self, uri: &'a Uri) -> Option<Target<'a>> {
+    pub async fn target_of<'a>(&self, uri: &'a Uri) -> Option<Target<'a>> {
         let target = uri.path_and_query()?.as_str().strip_prefix(PREFIX)?;
         let (target, key) = listing::split_key(target);
         let Some((position, call)) = split_position(target) else { return Some(Target::NoSuchCall) };
 
         Some(match key {
-            Some(key) => self.index_of(&key).map_or(Target::NotListed { call }, |index| Target::Node { index, call }),
+            Some(key) => self.find(&key).await.map_or(Target::NotListed { call }, |index| Target::Node { index, call }),
             None if position < self.nodes.len() => Target::Node { index: position, call },
             None => Target::NoSuchCall,
         })
@@ -210,10 +217,15 @@ impl Gateway {
 
     /// Checks all gateways side by side, except those whose last check has not ended.
     pub fn check_siblings(&self) -> impl Future<Output = ()> + use<> {
+        self.check_siblings_where(|sibling| !sibling.is_being_checked())
+    }
+
+    fn check_siblings_where(&self, is_due: fn(&Sibling) -> bool) -> impl Future<Output = ()> + use<> {
         let own = Arc::new(self.lineup());
         let addresses: Arc<[NodeAddress]> = self.nodes.iter().map(|node| node.upstream.address.clone()).collect();
 
-        let checks = self.siblings.iter().map(|sibling| sibling.clone().check(own.clone(), addresses.clone()));
+        let due = self.siblings.iter().filter(|sibling| is_due(sibling));
+        let checks = due.map(|sibling| sibling.clone().check(own.clone(), addresses.clone()));
         futures_util::future::join_all(checks).map(drop)
     }
 
@@ -225,6 +237,24 @@ impl Gateway {
     /// See [`Node::ask_for_view`].
     pub fn ask_for_view(&self, node: &Node) -> impl Future<Output = ()> + use<> {
         node.clone().ask_for_view(self.rules.added.clone())
+    }
+
+    /// Returns the index of the node with a key. The pages of another gateway may come before the regular checks have shown its keys.
+    async fn find(&self, key: &str) -> Option<usize> {
+        let known = self.index_of(key);
+        if known.is_some() || !self.siblings.iter().any(Sibling::awaits_comparison) {
+            return known;
+        }
+
+        // On the heap, because the future of every call would otherwise have room for it.
+        Box::pin(self.compared.get_or_init(|| self.compare_lists())).await;
+        self.index_of(key)
+    }
+
+    /// A server that is silent is left to the regular checks.
+    async fn compare_lists(&self) {
+        let _ = timeout(COMPARED_WITHIN, self.check_nodes(CHECK_EVERY)).await;
+        let _ = timeout(COMPARED_WITHIN, self.check_siblings_where(Sibling::awaits_comparison)).await;
     }
 
     fn index_of(&self, key: &str) -> Option<usize> {

@@ -59,7 +59,8 @@ mod tests {
         for call in ["/api/health", "/api/integrated/vehicles"] {
             let head = get(&format!("/node/0{call}?node-key=old"), &[]);
             let uri = head.uri.clone();
-            let response = gateway.answer(gateway.target_of(&uri).unwrap(), head, Bytes::new(), VISITOR, None).await;
+            let response =
+                gateway.answer(gateway.target_of(&uri).await.unwrap(), head, Bytes::new(), VISITOR, None).await;
             assert_eq!(response.status(), 503);
         }
 

@@ -26,7 +26,7 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     let (version, origin) = (head.version, responder.allowed_origin(&head.headers));
     let is_head = head.method == Method::HEAD;
     let uri = head.uri.clone();
-    let target = responder.gateway.target_of(&uri);
+    let target = responder.gateway.target_of(&uri).await;
     // A browser reports a refused preflight like a dead node, and would never see the 503 that sends it to another gateway.
     let is_preflight = origin.is_some() && cors::is_preflight(&head);
     // Bookings that hang fill a gateway, and only its record tells operators of them. The earlier pages of that are large.

@@ -144,10 +144,19 @@ impl Sibling {
         reaches_any && known.reached.iter().any(|(key, is_reached)| !is_reached && known.means(key, node))
     }
 
-    /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
-    /// logs what has changed.
+    pub fn is_being_checked(&self) -> bool {
+        self.checking.try_lock().is_err()
+    }
+
+    /// Returns whether a check may yet show that its keys are valid here.
+    pub fn awaits_comparison(&self) -> bool {
+        let Finding { state, nodes, .. } = self.finding();
+        state != State::Lost && nodes == Agreement::Unknown
+    }
+
+    /// Checks the gateway, compares its nodes with the `own` ones, which have these `addresses`, and logs what has changed.
     pub async fn check(self, own: Arc<Lineup>, addresses: Arc<[NodeAddress]>) {
-        let Ok(_checking) = self.checking.try_lock() else { return };
+        let _checking = self.checking.lock().await;
         let began = clock::now();
         // The query gets past most caches.
         let path = format!("{REPORT_PATH}?at={}", clock::now_ms());

@@ -100,6 +100,21 @@ async fn the_key_of_a_gateway_that_reaches_a_node_at_another_address_stays_valid
     assert_eq!(health_by_key(&first, 0, &key).await["nodeId"], 7);
 }
 
+/// Regression test: after each restart of a gateway, the rows of the monitor said for 15 s that it did not list their nodes.
+#[tokio::test]
+async fn a_gateway_takes_the_keys_of_another_from_its_first_call_on() {
+    let [a, b] = [free_address(), free_address()];
+    let common = format!("--gateway http://{a} --gateway http://{b}");
+    let running = Running::start(&format!("{common} --listen {a} --node http://{}", with_id(7).await));
+    let has_id = async || (json_at(&running, "/status.json").await["ids"][0] == "7").then_some(());
+    eventually("the id of the node", has_id).await;
+    let key = json_at(&running, "/config.json").await["listing"]["keys"][0].clone();
+
+    let starting = Running::start(&format!("{common} --listen {b} --node http://{}", with_id(7).await));
+    assert_eq!(health_by_key(&starting, 0, &key).await["nodeId"], 7);
+    assert_eq!(health_by_key(&starting, 0, &json!("other")).await["error"], "node_not_listed");
+}
+
 /// Regression test: whoever started a gateway with guessed addresses could compare its digests with those of a site.
 #[tokio::test]
 async fn without_the_secret_the_right_addresses_give_neither_the_keys_nor_the_digests_of_a_gateway() {
