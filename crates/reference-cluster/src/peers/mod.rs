@@ -11,6 +11,7 @@ pub mod private_port;
 pub mod secret;
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 use axum::body::Bytes;
@@ -109,8 +110,10 @@ pub struct Peers {
     /// This node's own standing among them.
     pub(crate) membership: Membership,
     client: reqwest::Client,
-    /// Opens a connection for each request.
-    unpooled_client: reqwest::Client,
+    /// Opens a connection for each request. Only a maintenance needs it; `None` if it cannot be created.
+    unpooled_client: OnceLock<Option<reqwest::Client>>,
+    /// Some peer is reached by HTTPS.
+    is_encrypted: bool,
     secret: Secret,
     links: BTreeMap<NodeId, Link>,
     /// The log entry of the latest membership whose addresses were taken over.
@@ -133,16 +136,8 @@ impl Peers {
     /// Returns an error when the HTTP client cannot be created.
     pub fn new(me: NodeId, addresses: Addresses, secret: Secret) -> Result<Self, reqwest::Error> {
         let urls = addresses.public.values().chain(addresses.private.values());
-        let encrypted = urls.into_iter().any(|url| url.starts_with("https:"));
-        let builder = || {
-            reqwest::Client::builder()
-                // Reading the certificates of the system takes longer than the rest of a node's start.
-                .tls_built_in_root_certs(encrypted)
-                .no_proxy()
-                .redirect(reqwest::redirect::Policy::none())
-                .connect_timeout(CONNECT_LIMIT)
-        };
-        let (client, unpooled_client) = (builder().build()?, builder().pool_max_idle_per_host(0).build()?);
+        let is_encrypted = urls.into_iter().any(|url| url.starts_with("https:"));
+        let client = client_builder(is_encrypted).build()?;
         let link = |(id, public): (NodeId, String)| {
             let configured_private = addresses.private.get(&id).cloned();
             let private = watch::Sender::new(configured_private.clone());
@@ -154,7 +149,8 @@ impl Peers {
             me,
             membership: Membership::default(),
             client,
-            unpooled_client,
+            unpooled_client: OnceLock::new(),
+            is_encrypted,
             secret,
             links,
             learned_at: watch::Sender::new(None),
@@ -246,7 +242,9 @@ impl Peers {
     /// the older connections in use.
     pub(crate) async fn answers_anew(&self, peer: NodeId, path: &str, limit: Duration) -> bool {
         let Some(base) = self.links.get(&peer).and_then(|link| link.private.borrow().clone()) else { return false };
-        self.send(&self.unpooled_client, peer, &base, Ask::get(path), CONNECT_LIMIT + limit).await.is_ok()
+        let create = || client_builder(self.is_encrypted).pool_max_idle_per_host(0).build().ok();
+        let Some(client) = self.unpooled_client.get_or_init(create) else { return false };
+        self.send(client, peer, &base, Ask::get(path), CONNECT_LIMIT + limit).await.is_ok()
     }
 
     async fn ask_at(&self, to: NodeId, base: &str, ask: Ask<'_>, limit: Duration) -> Result<PeerAnswer, PeerError> {
@@ -284,4 +282,13 @@ impl Peers {
         }
         Ok(PeerAnswer { status, headers, body })
     }
+}
+
+fn client_builder(is_encrypted: bool) -> reqwest::ClientBuilder {
+    reqwest::Client::builder()
+        // Reading the certificates of the system takes longer than the rest of a node's start.
+        .tls_built_in_root_certs(is_encrypted)
+        .no_proxy()
+        .redirect(reqwest::redirect::Policy::none())
+        .connect_timeout(CONNECT_LIMIT)
 }
