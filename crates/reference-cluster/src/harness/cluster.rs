@@ -1,17 +1,17 @@
 //! A cluster of `vcube-node` processes that a test can kill, stop and restart.
 
+mod watching;
+
 use std::collections::BTreeMap;
-use std::fs::{File, OpenOptions};
-use std::future::Future;
+use std::fs::OpenOptions;
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::process::{Child, ExitStatus};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
-use serde::Deserialize;
 use tempfile::TempDir;
 
 use super::client::{Client, ClientError};
@@ -19,16 +19,12 @@ use super::links::Links;
 pub use super::options::{ClusterError, ClusterOptions};
 use super::ports::free_port;
 use super::proxy::{Fault, Proxy};
+use super::slot::{Address, LOOPBACK, Process, Slot, end_of, find_binary};
 use crate::auth;
 use crate::peers::secret::Secret;
 use crate::peers::{Addresses, Peers};
 use crate::store::DATA_FILE;
-use crate::wire::{Health, Role};
 
-/// How long the cluster may take to start, to elect a leader or to catch up before a wait fails, and the additional
-/// time per node.
-const TIMEOUT: Duration = Duration::from_secs(15);
-const TIMEOUT_PER_NODE: Duration = Duration::from_secs(2);
 /// How long a node may take to end after SIGTERM.
 const STOP_GRACE: Duration = Duration::from_secs(4);
 /// The interval between two checks of a condition.
@@ -36,21 +32,8 @@ const LOOK_AGAIN: Duration = Duration::from_millis(20);
 /// The timeout of a check of one node, which may be stopped.
 const LOOK_LIMIT: Duration = Duration::from_millis(500);
 
-const LOOPBACK: &str = "127.0.0.1";
-
 /// The id of a node that does not exist.
 const STRANGER: u64 = u64::MAX;
-
-/// The Raft status of an older node.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct OlderStatus {
-    state: String,
-    current_term: u64,
-    current_leader: Option<u64>,
-    commit_index: u64,
-    last_applied: u64,
-}
 
 /// A running cluster. Dropping it ends its processes.
 pub struct Cluster {
@@ -65,34 +48,6 @@ pub struct Cluster {
     observer: Client,
     // Declared last, so that the folder is deleted after the processes that write into it have ended.
     _temporary: Option<TempDir>,
-}
-
-/// One member of the cluster, whose process may be running or not.
-struct Slot {
-    data: PathBuf,
-    log: PathBuf,
-    binary: PathBuf,
-    /// The arguments that do not depend on the address.
-    arguments: Vec<String>,
-    address: Mutex<Address>,
-    process: Mutex<Process>,
-}
-
-/// Where a node listens, and where it is told that the nodes are.
-#[derive(Clone)]
-struct Address {
-    port: u16,
-    proxy: Option<Arc<Proxy>>,
-    /// The value of `--peers`.
-    peers: String,
-    /// The value of `--public-urls`.
-    public_urls: String,
-}
-
-#[derive(Default)]
-struct Process {
-    child: Option<Child>,
-    paused: bool,
 }
 
 impl Cluster {
@@ -364,107 +319,6 @@ impl Cluster {
         Ok(())
     }
 
-    /// Returns the health of node `i`, bypassing its proxy; `None` if it does not answer. An older node reports only
-    /// that it is up, so the other fields come from its Raft status, without features.
-    pub async fn health(&self, i: usize) -> Option<Health> {
-        let client = self.observer.at(self.node_url(i));
-        if !self.older {
-            return client.get("/api/health").await.ok()?.json().ok();
-        }
-        let client = client.identified("harness", Role::Admin);
-        let status: OlderStatus = client.get("/api/raft/status").await.ok()?.success().ok()?.json().ok()?;
-        Some(Health {
-            status: "UP".into(),
-            features: Vec::new(),
-            node_id: i as u64,
-            // An older node reports its status only after the first log entry has been written.
-            cluster_id: Some("older".into()),
-            version: String::new(),
-            role: status.state.to_lowercase(),
-            term: status.current_term,
-            leader_id: status.current_leader,
-            commit_index: status.commit_index,
-            last_applied: status.last_applied,
-            quorum: true,
-            maintenance: Vec::new(),
-        })
-    }
-
-    /// Returns the present leader according to the running nodes.
-    pub async fn leader(&self) -> Option<usize> {
-        let mut leader: Option<(u64, usize)> = None;
-        for (i, slot) in self.slots.iter().enumerate() {
-            if !slot.answers() {
-                continue;
-            }
-            let Some(health) = self.health(i).await else { continue };
-            if health.role == "leader" && health.quorum && leader.is_none_or(|(term, _)| health.term > term) {
-                leader = Some((health.term, i));
-            }
-        }
-        leader.map(|(_, i)| i)
-    }
-
-    /// Waits until a majority of the nodes agrees on a running leader.
-    pub async fn wait_for_leader(&self) -> Result<usize, ClusterError> {
-        self.until("a leader", || async move {
-            for i in (0..self.len()).filter(|i| self.slots[*i].answers()) {
-                self.check_running(i)?;
-            }
-            Ok(self.agreed_leader().await)
-        })
-        .await
-    }
-
-    async fn agreed_leader(&self) -> Option<usize> {
-        let leader = self.leader().await?;
-        let mut agreeing = 0;
-        for (i, slot) in self.slots.iter().enumerate() {
-            let agrees = slot.answers() && self.health(i).await.is_some_and(|one| one.leader_id == Some(leader as u64));
-            agreeing += usize::from(agrees);
-        }
-        (agreeing * 2 > self.len()).then_some(leader)
-    }
-
-    /// Waits until node `i` is a member, knows a leader and has applied everything that is committed.
-    pub async fn wait_until_serving(&self, i: usize) -> Result<Health, ClusterError> {
-        let leader = self.wait_for_leader().await?;
-        let goal = self.health(leader).await.map_or(0, |health| health.commit_index);
-        self.until(&format!("node {i} to serve"), || async move {
-            self.check_running(i)?;
-            let ready = |health: &Health| {
-                let is_member = health.status == "UP" && health.cluster_id.is_some();
-                is_member && health.leader_id.is_some() && health.last_applied >= goal
-            };
-            Ok(self.health(i).await.filter(ready))
-        })
-        .await
-    }
-
-    /// Waits until node `i` has applied log index `index`.
-    pub async fn wait_applied(&self, i: usize, index: u64) -> Result<(), ClusterError> {
-        self.until(&format!("node {i} to apply index {index}"), || async move {
-            Ok(self.health(i).await.filter(|health| health.last_applied >= index).map(|_| ()))
-        })
-        .await
-    }
-
-    /// Repeats a check until it returns a value.
-    pub(super) async fn until<T, Fut>(&self, what: &str, look: impl Fn() -> Fut) -> Result<T, ClusterError>
-    where
-        Fut: Future<Output = Result<Option<T>, ClusterError>>,
-    {
-        let (started, timeout) = (Instant::now(), TIMEOUT + TIMEOUT_PER_NODE * self.len() as u32);
-        while started.elapsed() < timeout {
-            if let Some(value) = look().await? {
-                return Ok(value);
-            }
-            tokio::time::sleep(LOOK_AGAIN).await;
-        }
-        let logs = self.slots.iter().enumerate().map(|(i, slot)| format!("node {i}:\n{}\n", end_of(&slot.log)));
-        Err(ClusterError::TooLong { what: what.to_owned(), waited: started.elapsed(), logs: logs.collect() })
-    }
-
     fn kill_if_running(&self, i: usize) -> Result<(), ClusterError> {
         match self.kill(i) {
             Err(ClusterError::NotRunning(_)) => Ok(()),
@@ -530,58 +384,6 @@ impl Drop for Cluster {
     }
 }
 
-impl Address {
-    /// Returns the port for clients.
-    fn public_port(&self) -> u16 {
-        self.proxy.as_ref().map_or(self.port, |proxy| proxy.port())
-    }
-}
-
-impl Slot {
-    fn address(&self) -> MutexGuard<'_, Address> {
-        self.address.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
-    }
-
-    fn process(&self) -> MutexGuard<'_, Process> {
-        self.process.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
-    }
-
-    fn spawn(&self, log: File) -> std::io::Result<Child> {
-        let Address { port, peers, public_urls, .. } = self.address().clone();
-
-        // Nothing is written to this pipe. The node ends when the pipe closes, which happens however this process
-        // ends.
-        Command::new(&self.binary)
-            .args(&self.arguments)
-            .args(["--listen", &format!("{LOOPBACK}:{port}"), "--peers", &peers, "--public-urls", &public_urls])
-            .stdin(Stdio::piped())
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .spawn()
-    }
-
-    fn running(&self) -> std::io::Result<bool> {
-        self.process().child.as_mut().map_or(Ok(false), |child| Ok(child.try_wait()?.is_none()))
-    }
-
-    /// Returns whether the process is running and not stopped.
-    fn answers(&self) -> bool {
-        let process = self.process();
-        process.child.is_some() && !process.paused
-    }
-}
-
-/// Finds the program: `VCUBE_NODE`, or the one next to this program, one folder above, or next to the folder `build`,
-/// in which cargo keeps tests.
-fn find_binary() -> Option<PathBuf> {
-    if let Some(named) = std::env::var_os("VCUBE_NODE") {
-        return Some(named.into());
-    }
-    let this = std::env::current_exe().ok()?;
-    let beside_build = this.ancestors().find(|dir| dir.ends_with("build")).and_then(Path::parent);
-    this.ancestors().skip(1).take(2).chain(beside_build).map(|dir| dir.join("vcube-node")).find(|path| path.is_file())
-}
-
 fn url(port: u16) -> String {
     format!("http://{LOOPBACK}:{port}")
 }
@@ -606,11 +408,4 @@ fn keep_secret(file: &Path) -> std::io::Result<()> {
     }
     let mut options = OpenOptions::new();
     options.write(true).create_new(true).mode(0o600).open(file)?.write_all(auth::random_secret().as_bytes())
-}
-
-/// Returns the last lines of a log file.
-pub(super) fn end_of(log: &Path) -> String {
-    let text = std::fs::read_to_string(log).unwrap_or_default();
-    let lines: Vec<_> = text.lines().collect();
-    lines[lines.len().saturating_sub(10)..].join("\n")
 }

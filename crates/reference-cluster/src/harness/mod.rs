@@ -12,5 +12,6 @@ mod options;
 pub mod ports;
 pub mod proxy;
 mod replacement;
+mod slot;
 pub mod static_site;
 mod upkeep;

@@ -4,7 +4,8 @@ use reqwest::Method;
 use rustix::process::Signal;
 
 use super::client::Client;
-use super::cluster::{Cluster, ClusterError, end_of};
+use super::cluster::{Cluster, ClusterError};
+use super::slot::end_of;
 use crate::wire::{Maintenance, MaintenanceState};
 
 const MAINTENANCE: &str = "/api/cluster/maintenance";
