@@ -178,8 +178,7 @@ impl Alerts {
     /// Like [`Self::send`], for the gateways, whose records have just been read.
     pub(super) fn send_about_gateways(self, operator: Operator, notifier: &mut Notifier, watches: bool) {
         let (history, sources, now_ms) = (operator.history(), operator.sources(), operator.now_ms());
-        let in_doubt = [sources.unread(), sources.without_nodes.clone()].concat();
-        let states = history.gateway_states(&topology::gateways(), &in_doubt, now_ms);
+        let states = history.gateway_states(&topology::gateways(), &sources.in_doubt(), now_ms);
 
         let rules = self.rules.get();
         let alert = notifier.poll_gateways(&states, rules.grace(), rules.is_quiet(minute_of_day()), operator.api.now());

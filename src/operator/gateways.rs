@@ -100,12 +100,6 @@ impl GatewayTrouble {
         Self { editions, reporter: reporter.clone(), ..self }
     }
 
-    /// Returns whether the record of none of `all` gateways tells anything about the page's nodes.
-    fn lacks_witness(&self, all: &[String]) -> bool {
-        let tells_nothing = |origin: &String| self.unread.contains(origin) || self.dissenting.contains(origin);
-        self.are_records_unreadable || (!self.unread.is_empty() && !all.is_empty() && all.iter().all(tells_nothing))
-    }
-
     /// Returns those whose records do not load, although this browser reaches them.
     pub fn withholding(&self) -> Vec<String> {
         let is_reached = |origin: &&String| !self.lost.contains(origin) && !self.blocked.contains(origin);
@@ -194,9 +188,9 @@ pub(super) fn go_around(dissenting: &[String], api: ApiService) {
 
 /// Returns whether neither a node answers, nor a gateway that would pass a check on to it. A load balancer or a captive portal may
 /// answer for all, and so may a gateway with another list.
-pub(super) fn reaches_only_intermediary(Operator { api, cluster, gateways, .. }: Operator) -> bool {
+pub(super) fn reaches_only_intermediary(Operator { api, cluster, gateways, sources, .. }: Operator) -> bool {
     let last_check = |node: &NodeHandle| node.with_untracked(|node| node.checks.last().copied());
-    gateways.read().lacks_witness(&topology::gateways())
+    sources.read().lack_witness(&gateways.read().dissenting)
         && cluster
             .nodes()
             .with(|nodes| fail_on_the_way(nodes.iter().map(last_check), api.client().gateway_sighted_at()))
@@ -266,18 +260,6 @@ mod tests {
             cases.map(|known| trouble_after(known, &answer, &BTreeMap::new()).hides_needs()),
             [true, true, true, false]
         );
-    }
-
-    /// Regression test: while the page's gateway restarted beside one with other keys, all nodes were listed as down.
-    #[test]
-    fn a_gateway_that_lists_the_nodes_differently_is_no_witness_of_them() {
-        let all = ["a", "b", "c"].map(str::to_owned);
-        let lacks_witness = |unread: &[String], dissenting: &[String]| {
-            GatewayTrouble { unread: unread.into(), dissenting: dissenting.into(), ..GatewayTrouble::default() }
-                .lacks_witness(&all)
-        };
-        assert!(lacks_witness(&all[..1], &all[1..]));
-        assert!(!lacks_witness(&all[..1], &all[2..]) && !lacks_witness(&[], &all[1..]));
     }
 
     /// Regression test: when a gateway with two nodes swapped was stopped, its record took 35 s from the outage of one of them.

@@ -41,7 +41,18 @@ impl Sources {
 
     /// Returns whether there are records, and none can be read. Nobody would then hear of bookings that fail.
     pub fn are_unreadable(&self) -> bool {
-        !self.gateways.is_empty() && self.gateways.iter().all(|(_, storage)| storage.is_none())
+        self.lack_witness(&[])
+    }
+
+    /// Returns whether a record is missing, and only those of `dissenting` gateways can be read. These say nothing about the page's nodes.
+    pub fn lack_witness(&self, dissenting: &[String]) -> bool {
+        let (read, unread): (Vec<_>, Vec<_>) = self.gateways.iter().partition(|(_, storage)| storage.is_some());
+        !unread.is_empty() && read.iter().all(|(origin, _)| dissenting.contains(origin))
+    }
+
+    /// Returns the origins of the gateways whose own records do not show that they work.
+    pub fn in_doubt(&self) -> Vec<String> {
+        [self.unread(), self.without_nodes.clone()].concat()
     }
 }
 
@@ -287,6 +298,34 @@ mod tests {
         records.take(Records(vec![record("b", false)]));
         records.take(others);
         assert_eq!(origins(records.prompt()), ["a", "b", "c"]);
+    }
+
+    /// Regression test: while the page's gateway restarted beside one with other keys, all nodes were listed as down.
+    #[test]
+    fn a_gateway_that_lists_the_nodes_differently_is_no_witness_of_them() {
+        let all = ["a", "b", "c"].map(str::to_owned);
+        let lack_witness = |unread: &[String], dissenting: &[String]| {
+            let gateways = all.clone().map(|one| (one.clone(), (!unread.contains(&one)).then_some(Storage::Disk)));
+            Sources { gateways: gateways.into(), ..Sources::default() }.lack_witness(dissenting)
+        };
+        assert!(lack_witness(&all[..1], &all[1..]));
+        assert!(!lack_witness(&all[..1], &all[2..]) && !lack_witness(&[], &all[1..]));
+    }
+
+    #[test]
+    fn a_gateway_is_in_doubt_if_its_record_is_missing_or_says_that_it_reaches_no_node() {
+        let record = |origin: &str, reaches_node| {
+            let mut record = Record::at(origin.into());
+            record.take(
+                StatusAnswer::Page(Box::new(Page { reaches_node, ..Page::default() }), None),
+                Duration::ZERO,
+                0..=0,
+            );
+            record
+        };
+        let records =
+            Records(vec![Record::at("silent".into()), record("blind", Some(false)), record("well", Some(true))]);
+        assert_eq!(records.merge(&GatewayTrouble::default()).1.in_doubt(), ["silent", "blind"]);
     }
 
     #[test]
