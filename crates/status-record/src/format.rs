@@ -180,3 +180,14 @@ impl Entry {
         self.began..self.ended.unwrap_or(OPEN)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_that_arrives_with_its_end_before_its_beginning_has_no_length() {
+        let entry = Entry { began: 300, ended: Some(290), ..Entry::default() };
+        assert_eq!(entry.incident(Vec::new()).span(), 300..300);
+    }
+}
