@@ -354,7 +354,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            suspected: self.suspicions.review(now),
+            suspected: self.suspicions.review(&self.outcomes, now),
             needs: self.reliance.review(&self.outcomes, now),
             misses_gateway,
         }
@@ -482,7 +482,6 @@ impl Ledger {
         if let Some(suspect) = self.suspects.get_mut(&node) {
             suspect.serve(now);
         }
-        self.suspicions.forget(|suspected| suspected == node);
         self.serve(node, booking, now);
     }
 

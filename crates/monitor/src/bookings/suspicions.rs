@@ -8,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::Timestamp;
 
 use super::ReliedOn;
+use super::outcomes::{Errand, Outcomes};
 use crate::streak::Streak;
 use crate::usability::Usability;
 use crate::{Attempt, NodeStatus, Status};
 
-/// The attempts that each node has failed here while gateways were parted, since it has last taken a booking here.
+/// The attempts that each node has failed here while gateways were parted, since it was last seen to take a booking.
 #[derive(Debug, Default)]
 pub struct Suspicions(BTreeMap<usize, Streak>);
 
@@ -25,8 +26,12 @@ impl Suspicions {
         self.0.retain(|node, _| !is_cleared(*node));
     }
 
-    /// Returns the nodes whose failures are more than one traveller's mistakes.
-    pub fn review(&mut self, now: Timestamp) -> BTreeSet<usize> {
+    /// Returns the nodes whose failures are more than one traveller's mistakes. Pages may have gone to another gateway for a node, so
+    /// the `outcomes` at all of them count in its favour.
+    pub fn review(&mut self, outcomes: &Outcomes, now: Timestamp) -> BTreeSet<usize> {
+        for (node, service) in outcomes.of(Errand::Booking) {
+            self.0.retain(|suspected, streak| *suspected != node || service.served_at < streak.last());
+        }
         self.0.values_mut().for_each(|streak| streak.review(0, now));
         self.0.iter().filter(|(_, streak)| streak.leaves_doubt()).map(|(node, _)| *node).collect()
     }

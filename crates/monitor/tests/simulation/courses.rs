@@ -205,6 +205,16 @@ fn the_only_node_that_takes_bookings_is_no_spare_while_a_gateway_does_not_hear_t
     }
 }
 
+#[test]
+fn nodes_that_were_suspected_while_a_gateway_was_dead_are_cleared_by_their_bookings_at_that_one() {
+    let defect = Defect::Requests(Class::Calls, Effect::Refuse, 100);
+    let faults = [0, 2, 3, 4].map(|node| Fault { node, defect, begins: 33, course: Course::Lasting }).into();
+
+    let mishap = Some((Mishap::Dead(0), 46, Course::Lasting));
+    tell(&Story { size: 5, gateways: 2, is_spread: true, faults, has_mistakes: true, mishap, ..Story::default() })
+        .expect("all holds");
+}
+
 /// Regression test: "One may fail" for 18 s, above a list in which the node was lagging.
 #[test]
 fn a_node_that_the_gateway_finds_lagging_is_no_spare_before_the_page_has_found_that_too() {

@@ -227,13 +227,6 @@ impl<'a> Trial<'a> {
     /// been hidden by another too often to be seen to recur, and may itself deny the contrast that shows failing bookings.
     fn at_its_known_worst(&self, who: &'static str) -> Cluster {
         let mut cluster = self.at_its_worst();
-        // A gateway that hears no other does not tell them which of their failed bookings it has served.
-        if let Some((Mishap::Deaf(_), begins, course)) = self.story.mishap
-            && (0..=SETTLES_WITHIN).any(|ago| course.is_active(begins, self.second().saturating_sub(ago)))
-            && self.story.is_tangled()
-        {
-            cluster.defects.retain(|(_, defect)| !matches!(defect, Defect::Requests(Class::Bookings, ..)));
-        }
         if !self.story.is_tangled() || !self.faults.iter().any(Fault::comes_and_goes) {
             return cluster;
         }
