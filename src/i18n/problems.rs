@@ -26,8 +26,8 @@ texts! {
                 many: t("Requests to {0} fail from here, but a gateway reaches them"),
             };
         failing_bookings: Counted<1> =
-            Counted { one: t("{0} échoue à des réservations"), many: t("{0} échouent à des réservations") },
-            Counted { one: t("{0} fails bookings"), many: t("{0} fail bookings") };
+            Counted { one: t("{0} a échoué à des réservations"), many: t("{0} ont échoué à des réservations") },
+            Counted { one: t("{0} has failed bookings"), many: t("{0} have failed bookings") };
         failing_sign_ins: Counted<1> =
             Counted { one: t("{0} vient d’échouer à des authentifications"), many: t("{0} viennent d’échouer à des authentifications") },
             Counted { one: t("{0} has failed sign-ins in the last minute"), many: t("{0} have failed sign-ins in the last minute") };
@@ -149,7 +149,7 @@ texts! {
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_from_here = "requêtes en échec depuis ce navigateur", "requests from here fail";
-        row_failing_bookings = "des réservations échouent", "fails bookings";
+        row_failing_bookings = "a échoué à des réservations", "has failed bookings";
         row_failing_sign_ins = "a échoué à des authentifications", "has failed sign-ins";
         row_failing_lately = "a échoué à des requêtes", "has failed requests";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";

@@ -127,7 +127,7 @@ pub const TELLING_ATTEMPTS: u32 = 3;
 pub const FAILING_FOR: Duration = secs(5);
 /// Failed reads have to be spread over this time, because those who have loaded their seats before may still book.
 pub const READS_FAIL_FOR: Duration = secs(12);
-/// A node that has failed bookings has recovered when it has served this many in a row.
+/// A node that has failed bookings or reads has recovered when it has served this many in a row.
 pub const SERVED_IN_A_ROW: u32 = 10;
 /// Gateways find out within this time that a booking which has failed at one has succeeded at another.
 pub const COMPARED_WITHIN: Duration = secs(4);

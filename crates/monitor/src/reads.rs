@@ -6,7 +6,7 @@ use std::ops::{Index, IndexMut};
 use failover::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER, TELLING_ATTEMPTS};
+use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS};
 use crate::{Attempt, Outcome};
 
 /// What a traveller has to load in order to book, in this order. A node may serve the one and fail the other.
@@ -113,14 +113,16 @@ impl ReadAttempt {
     }
 }
 
-/// The reads that each node has failed since it last served one of their kind.
+/// How many more reads of each kind a node has lately failed than served.
 #[derive(Debug, Default)]
-pub struct FailedReads(BTreeMap<(usize, Step), InARow>);
+pub struct FailedReads(BTreeMap<(usize, Step), Excess>);
 
 #[derive(Debug)]
-struct InARow {
+struct Excess {
     count: u32,
     unanswered: u32,
+    /// How many it has served since the last of them.
+    served: u32,
     first: Timestamp,
     last: Timestamp,
     /// The order of all of them, while they may be one traveller's mistake.
@@ -131,22 +133,37 @@ impl FailedReads {
     pub fn fail(&mut self, node: usize, read: ReadAttempt, now: Timestamp) {
         // A backend may answer a wrong password with an error, or late on purpose.
         let sole_order = (read.kind == Step::SignIn).then_some(read.order);
-        let new = InARow { count: 0, unanswered: 0, first: now, last: now, sole_order };
+        let new = Excess { count: 0, unanswered: 0, served: 0, first: now, last: now, sole_order };
         let failures = self.0.entry((node, read.kind)).or_insert(new);
         failures.sole_order.take_if(|order| *order != read.order);
         failures.count = failures.count.saturating_add(1);
         failures.unanswered = failures.unanswered.saturating_add(u32::from(read.outcome == ReadOutcome::Unanswered));
+        failures.served = 0;
         failures.last = now;
     }
 
     /// Continues the failures of an earlier run, of which the `last` has ended at this time.
     pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
         let first = last.saturating_sub(FAILING_FOR);
-        self.0.insert((node, step), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last, sole_order: None });
+        self.0.insert(
+            (node, step),
+            Excess { count: FAILING_ATTEMPTS, unanswered: 0, served: 0, first, last, sole_order: None },
+        );
     }
 
+    /// A node that fails most reads serves one now and then, so each makes up for only one failure. Once the failures are a
+    /// problem, trust has to be earned back.
     pub fn serve(&mut self, node: usize, step: Step) {
-        self.0.remove(&(node, step));
+        let Some(failures) = self.0.get_mut(&(node, step)) else { return };
+        failures.served += 1;
+        if !failures.is_long() {
+            failures.count -= 1;
+            failures.unanswered = failures.unanswered.saturating_sub(1);
+        }
+
+        if failures.count == 0 || failures.served >= SERVED_IN_A_ROW {
+            self.0.remove(&(node, step));
+        }
     }
 
     /// The other nodes may be no slower than this one, and only have been left sooner. What is a problem already stays one.
@@ -173,7 +190,7 @@ impl FailedReads {
     }
 }
 
-impl InARow {
+impl Excess {
     fn is_long(&self) -> bool {
         let are_enough = self.count >= FAILING_ATTEMPTS || self.unanswered >= TELLING_ATTEMPTS;
         are_enough && self.sole_order.is_none() && self.last.since(self.first) >= FAILING_FOR

@@ -156,7 +156,7 @@ mod tests {
             (Fault::UnreachableLeader, "unreachable, but still leads"),
             (Fault::CutOff, "cut off from the majority"),
             (Fault::FailingCalls(Failing::Calls), "fails requests"),
-            (Fault::FailingCalls(Failing::Bookings), "fails bookings"),
+            (Fault::FailingCalls(Failing::Bookings), "has failed bookings"),
             (Fault::FailingCalls(Failing::SignIns), "has failed sign-ins"),
             (Fault::FailingCalls(Failing::Checks), "fails health checks"),
             (Fault::Unstable { occurrences: 3 }, "unstable: 3 faults in quick succession"),

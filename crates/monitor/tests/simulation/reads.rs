@@ -23,7 +23,7 @@ pub fn count(ledger: &mut Ledger, page: &Page, at: u64, (node, kind, outcome): (
 
 /// Regression test: "Everything is working" while no traveller could load the seats, and so none tried to book.
 #[test]
-fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_longer_asked() {
+fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_ten_or_is_no_longer_asked() {
     let page = after(30, &[(2, Killed)]);
     let mut ledger = Ledger::default();
     let mut blamed_after = |at, reads: &[(usize, Read, ReadOutcome)]| {
@@ -44,8 +44,30 @@ fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_lon
         assert_eq!(blamed_after(at, &reads), if at <= 5 { vec![] } else { vec![1] }, "timeouts tell sooner");
     }
     assert_eq!(blamed_after(20, &reads), [0, 1]);
+    assert_eq!(blamed_after(78, &[(0, Read::Seats, ReadOutcome::Served); 9]), [0, 1]);
     assert_eq!(blamed_after(79, &[(0, Read::Seats, ReadOutcome::Served)]), [1]);
     assert!(blamed_after(80, &[]).is_empty());
+}
+
+/// Regression test: a node that broke off nine of ten lists was "healthy" for 51 s, and then had an all-clear with each one that it served.
+#[test]
+fn a_node_that_fails_most_reads_is_blamed_without_a_pause_and_one_that_serves_most_is_not() {
+    let page = after(0, &[]);
+    for failure in [ReadOutcome::Failed, ReadOutcome::Unanswered] {
+        for (failed, served, is_blamed) in [(9, 1, true), (2, 1, true), (3, 2, true), (1, 1, false), (2, 9, false)] {
+            let mut ledger = Ledger::default();
+            for at in 1..=60 {
+                for outcome in [vec![failure; failed], vec![ReadOutcome::Served; served]].concat() {
+                    count(&mut ledger, &page, at, (0, Read::Seats, outcome));
+                }
+                let blamed = blamed_after(&mut ledger, &page, (at, at), &[]);
+                assert!(
+                    at < 20 || blamed.is_empty() != is_blamed,
+                    "{failed} {failure:?} and {served} served at {at} s"
+                );
+            }
+        }
+    }
 }
 
 #[test]
@@ -65,7 +87,7 @@ fn a_node_that_failed_reads_before_a_restart_of_the_gateway_is_blamed_until_it_h
     ledger.resume_failed_reads(1, second(0));
 
     let blamed = [Read::Departures, Read::Seats].map(|read| {
-        count(&mut ledger, &page, 5, (1, read, ReadOutcome::Served));
+        (0..10).for_each(|_| count(&mut ledger, &page, 5, (1, read, ReadOutcome::Served)));
         blamed_after(&mut ledger, &page, (5, 5), &[]).len()
     });
     assert_eq!(blamed, [1, 0]);

@@ -217,7 +217,7 @@ fn problems_of_a_kind_share_a_sentence_and_those_of_bookings_have_none() {
             Fault::FailingCalls(Failing::CallsOfGateway),
             "Node 1 has failed requests in the last minute.",
         ),
-        (Key::FailingCalls(1), Fault::FailingCalls(Failing::Bookings), "Node 1 fails bookings."),
+        (Key::FailingCalls(1), Fault::FailingCalls(Failing::Bookings), "Node 1 has failed bookings."),
         (Key::FailingCalls(1), Fault::FailingCalls(Failing::SignIns), "Node 1 has failed sign-ins in the last minute."),
         (
             Key::FailingCalls(1),
