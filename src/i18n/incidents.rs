@@ -46,6 +46,7 @@ texts! {
         from_to: Template<2> = t("{0} → {1}"), t("{0} → {1}");
         /// Value: the start.
         since: Template<1> = t("depuis {0}"), t("since {0}");
+        length_unknown = "indéterminée", "an unknown time";
         lasted: Template<1> = t("durée {0}"), t("lasted {0}");
         cause = "cause", "cause";
         moved: Counted<1> =

@@ -373,6 +373,14 @@ impl<'a> Diagnosis<'a> {
         self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
     }
 
+    /// Returns each node that [reaches](Self::reaches) another, with that one.
+    pub fn passing_tests(&self) -> impl Iterator<Item = (usize, usize)> {
+        self.nodes.iter().enumerate().flat_map(|(from, node)| {
+            let passing = node.tests().iter().filter(|test| test.is_own && test.passed == Some(true));
+            passing.map(move |test| (from, test.peer))
+        })
+    }
+
     /// A test in the opposite direction outweighs only hearsay.
     fn find_unproven_links(&self) -> BTreeSet<(usize, usize)> {
         let mut links = BTreeSet::new();

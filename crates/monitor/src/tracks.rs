@@ -6,7 +6,7 @@ use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND};
+use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, SILENCE_SHOWS_WITHIN};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded, Subject};
@@ -20,6 +20,8 @@ pub struct Tracks {
     pub nodes: Vec<NodeTracks>,
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
+    /// The tests from one node to another that have just been passing, each with the last time.
+    pub passed_at: BTreeMap<(usize, usize), Timestamp>,
     /// The links that this observer has seen to keep failing, for as long as the gateways say so too.
     pub seen_to_recur: BTreeSet<(usize, usize)>,
     /// For each node that is cut off: the peers to which its links have failed since then.
@@ -349,8 +351,17 @@ impl Tracks {
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding.certain_if(cut_on_record.contains(link)), now);
             track.backdate(track.relapses.recurs_since());
+
+            // Not every link is tested, so a cut may show only when a failure elsewhere changes who tests whom.
+            let has_begun_to_fail =
+                |test| diagnosis.failing_tests.contains(&test) && self.passed_at.contains_key(&test);
+            if !has_begun_to_fail(*link) && !has_begun_to_fail((link.1, link.0)) {
+                track.doubt_beginning(now);
+            }
         }
         self.links.retain(|_, track| track.is_recent());
+        self.passed_at.extend(diagnosis.passing_tests().map(|test| (test, now)));
+        self.passed_at.retain(|_, at| now.since(*at) < SILENCE_SHOWS_WITHIN);
 
         let cut_off = (0..self.nodes.len()).filter(|node| self.nodes[*node].cut_off.is_found());
         self.unsound_at.extend(cut_off.filter(|node| !diagnosis.has_sound_links(*node)).map(|node| (node, now)));

@@ -128,6 +128,9 @@ pub struct Entry {
     /// gateway, and no traveller's call there. Of a maintenance: it is in the gateway's own `config.json`. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub probed: bool,
+    /// Of a cut: its link had not just passed a test, so it may have begun earlier. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub untested: bool,
     /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<Agreement>,
@@ -153,6 +156,7 @@ impl Entry {
             booked_after_ms: incident.booked_after_ms,
             refuted: incident.is_refuted,
             probed: incident.is_probed,
+            untested: incident.kind == Kind::LinkCut && incident.is_beginning_unseen,
             clock: incident.clock,
         }
     }
@@ -167,6 +171,7 @@ impl Entry {
             clock: self.clock,
             is_refuted: self.refuted,
             is_probed: self.probed,
+            is_beginning_unseen: self.untested,
             failed_attempts: self.failed,
             impact: Impact::of(self.booked),
             timeline: self.timeline.clone(),

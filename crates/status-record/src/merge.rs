@@ -124,10 +124,11 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let last_gap = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last();
     let watched_again = last_gap.as_ref().map(|gap| gap.end);
     let unseen_end = last_gap.filter(|gap| Some(gap.end) == ended);
+    let is_found_late = accounts.iter().min_by_key(|one| one.began).is_some_and(|first| first.is_beginning_unseen);
     Some(Incident {
         subject: subject(best, accounts),
         began: span.start,
-        is_beginning_unseen: !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
+        is_beginning_unseen: is_found_late || !watched.covers(span.start.saturating_sub(SEEN_AFTER_MS)..span.start),
         ended,
         end: unseen_end.is_some().then_some(End::Unseen),
         seen_for_ms: unseen_end.map(|gap| gap.start.saturating_sub(span.start)),

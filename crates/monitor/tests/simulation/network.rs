@@ -47,6 +47,24 @@ fn a_cut_is_known_before_it_is_a_problem_and_neither_of_its_ends_is_asked_to_lea
     assert_eq!([1, 2, 3].map(|node| status.can_lead(node)), [Err(Obstacle::Cut), Err(Obstacle::Cut), Ok(())]);
 }
 
+/// Regression test: a cut of 57 s showed only after the death of a third node, and had "lasted at most 28 s".
+#[test]
+fn the_beginning_of_a_cut_is_exact_only_if_the_test_that_fails_has_just_passed() {
+    for (tested_before, untested_for, is_exact) in [(2, 0, true), (2, 15, false), (0, 0, false)] {
+        let mut observer = Observer::settled();
+        for (peer, passed, seconds) in [(tested_before, true, 5), (0, true, untested_for), (2, false, 6)] {
+            for _ in 0..seconds {
+                let tests = vec![PeerTest { peer, passed: Some(passed), is_own: true, at: observer.now }];
+                observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+                observer.pass(1);
+            }
+        }
+
+        let cut = observer.status().problem(Key::Link(1, 2)).expect("a cut");
+        assert_eq!(cut.is_exact, is_exact, "{tested_before}, {untested_for} s");
+    }
+}
+
 #[test]
 fn a_partition_has_its_sides_and_no_cuts() {
     let page = after(10, 5, &SPLIT);

@@ -363,6 +363,19 @@ fn a_beginning_was_not_seen_if_it_follows_that_of_the_watch_by_a_moment() {
     }
 }
 
+#[test]
+fn the_beginning_of_a_cut_was_not_seen_if_the_first_gateway_to_find_it_had_not_seen_the_link_work() {
+    let finding = |began, untested| {
+        let mut record = of_three_nodes(page(&[(Watched, 1, NOW), (LinkCut, began, 200)], 0));
+        (record.ended[0].nodes, record.ended[0].untested) = (vec![1, 2], untested);
+        of_page(record)
+    };
+    for is_unseen in [false, true] {
+        let all = [&finding(101, !is_unseen), &finding(100, is_unseen)];
+        assert_eq!(history(&all).incidents[0].is_beginning_unseen, is_unseen);
+    }
+}
+
 /// Regression test: a gateway that stayed out of order was listed anew with each restart of the one that missed it.
 #[test]
 fn what_only_one_gateway_finds_before_and_after_its_quick_restart_is_one_incident() {

@@ -148,7 +148,7 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
 }
 
 /// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning, or it may have gone
-/// on. It is an upper one if this browser has found it to be over, and no bound if its beginning is unknown too.
+/// on. It is an upper one if this browser has found it to be over.
 pub fn length(incident: &Incident, now_ms: u64) -> String {
     if let Some(ms) = incident.seen_for_ms {
         return problems().or_more.fill([&lasted(ms, true)]);
@@ -156,9 +156,10 @@ pub fn length(incident: &Incident, now_ms: u64) -> String {
 
     let ms = incident.lasted_ms(now_ms);
     match (incident.is_beginning_unseen || incident.may_go_on, incident.end == Some(End::Unseen)) {
+        (true, true) => incidents().length_unknown.to_owned(),
         (false, true) => maintenance().at_most.fill([&lasted(ms.saturating_add(999), true)]),
         (true, false) => problems().or_more.fill([&lasted(ms, true)]),
-        _ => lasted(ms, incident.is_open()),
+        (false, false) => lasted(ms, incident.is_open()),
     }
 }
 
@@ -297,10 +298,10 @@ mod tests {
     }
 
     #[test]
-    fn the_length_of_an_incident_whose_beginning_nobody_saw_is_a_lower_bound() {
+    fn the_length_of_an_incident_whose_beginning_nobody_saw_is_a_lower_bound_if_its_end_was_seen() {
         let ended = Incident { is_beginning_unseen: true, ..incident(Kind::Down, &["a"], 1_000, Some(3_900)) };
         let all = [Incident { end: Some(End::Unseen), ..ended.clone() }, open(ended.clone()), ended];
-        assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["3 s", "8 s or more", "2 s or more"]);
+        assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["an unknown time", "8 s or more", "2 s or more"]);
     }
 
     #[test]
