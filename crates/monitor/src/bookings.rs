@@ -410,7 +410,7 @@ impl Ledger {
             !has_other_problem(*node, status)
                 && (!is_electing || suspect.excuse_since(now.saturating_sub(LOSS_SHOWS_WITHIN)))
         });
-        self.suspicions.forget(|node| status.is_stopped() || is_gone(node, status));
+        self.suspicions.excuse(status);
         self.repetitions.review(|node| is_electing || has_other_problem(node, status), now);
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.

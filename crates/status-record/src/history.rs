@@ -29,12 +29,11 @@ pub struct History {
     pub usable_everywhere: Option<BTreeSet<String>>,
     /// The nodes that any gateway takes for the leader now.
     pub leaders: BTreeSet<String>,
-    /// Travellers need at least one node of each.
     pub relied_on: Vec<Reliance>,
     /// One for each node that travellers need if it is out of service.
     pub stand_ins: Vec<Reliance>,
-    /// One for each node that a gateway suspects of failing bookings.
-    pub suspected: Vec<Reliance>,
+    /// The nodes that a gateway suspects of failing bookings. One that does not answer could not say when that is over.
+    pub suspected: BTreeSet<String>,
     /// By the word of any gateway that answers.
     pub unserved: UnservedVisitors,
     /// When any gateway has doubted that travellers were served.
@@ -55,7 +54,7 @@ pub struct History {
     pub ahead_ms: i64,
 }
 
-/// Some nodes on which it depends whether the travellers of a gateway are served.
+/// The travellers of a gateway need at least one of some nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reliance {
     pub gateway: String,
@@ -98,16 +97,17 @@ impl History {
         incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
         forget_first_signs_of_stops(&mut incidents);
 
-        let (mut relied_on, mut stand_ins, mut suspected) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut relied_on, mut stand_ins, mut suspected) = (Vec::new(), Vec::new(), BTreeSet::new());
         for (replica, witness) in replicas.iter().zip(&witnesses) {
             let unheard_since = replica.is_lost().then_some(witness.heard_at);
             let reliance = |nodes| Reliance { gateway: replica.origin.clone(), nodes, unheard_since };
-            let each =
-                |positions| replica.machines_at(positions, machines).into_iter().map(|node| reliance(vec![node]));
             let page = replica.page();
             relied_on.extend(page.relied_on.iter().map(|group| reliance(replica.machines_at(group, machines))));
-            stand_ins.extend(each(&page.stand_ins));
-            suspected.extend(each(&page.suspected));
+            stand_ins
+                .extend(replica.machines_at(&page.stand_ins, machines).into_iter().map(|node| reliance(vec![node])));
+            if !replica.is_lost() {
+                suspected.extend(replica.machines_at(&page.suspected, machines));
+            }
         }
 
         let current_pages = replicas.iter().filter_map(|replica| replica.current_page());

@@ -53,7 +53,7 @@ impl History {
             groups: remembered(&self.relied_on, now_ms).map(listed).filter(|group| !group.is_empty()).collect(),
             stand_ins: remembered(&self.stand_ins, now_ms).flat_map(listed).collect(),
         };
-        experience.suspected = remembered(&self.suspected, now_ms).flat_map(listed).collect();
+        experience.suspected.extend((0..keys.len()).filter(|node| self.suspected.contains(&keys[*node])));
 
         // The cause that has come last is the one that travellers meet with now.
         let longest_ms = self.open_failures().map(|one| one.lasted_ms(now_ms)).max().unwrap_or(0);

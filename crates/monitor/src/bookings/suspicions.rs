@@ -7,33 +7,48 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
-use super::ReliedOn;
 use super::outcomes::{Errand, Outcomes};
+use super::{ReliedOn, is_gone};
 use crate::streak::Streak;
 use crate::usability::Usability;
 use crate::{Attempt, NodeStatus, Status};
 
-/// The attempts that each node has failed here while gateways were parted, since it was last seen to take a booking.
 #[derive(Debug, Default)]
-pub struct Suspicions(BTreeMap<usize, Streak>);
+pub struct Suspicions {
+    /// The attempts that each node has failed here while gateways were parted, since it was last seen to take a booking.
+    failures: BTreeMap<usize, Streak>,
+    /// When any node had last taken one, as of the last review.
+    served_at: Option<Timestamp>,
+}
 
 impl Suspicions {
     pub fn fail(&mut self, node: usize, attempt: Attempt, now: Timestamp) {
-        self.0.entry(node).or_default().fail(attempt, now);
+        self.failures.entry(node).or_default().fail(attempt, now);
     }
 
-    pub fn forget(&mut self, is_cleared: impl Fn(usize) -> bool) {
-        self.0.retain(|node, _| !is_cleared(*node));
+    /// Forgets a node that may be restarting, and the failures that a stop may explain, unless they were a suspicion before it.
+    pub fn excuse(&mut self, status: &Status) {
+        self.failures.retain(|node, streak| !is_gone(*node, status) && (streak.leaves_doubt() || !status.is_stopped()));
     }
 
     /// Returns the nodes whose failures are more than one traveller's mistakes. Pages may have gone to another gateway for a node, so
     /// the `outcomes` at all of them count in its favour.
     pub fn review(&mut self, outcomes: &Outcomes, now: Timestamp) -> BTreeSet<usize> {
+        let mut has_any_recovered = false;
         for (node, service) in outcomes.of(Errand::Booking) {
-            self.0.retain(|suspected, streak| *suspected != node || service.served_at < streak.last());
+            if self.failures.get(&node).is_some_and(|streak| service.served_at >= streak.last()) {
+                has_any_recovered |= self.failures.remove(&node).is_some_and(|streak| streak.leaves_doubt());
+            }
         }
-        self.0.values_mut().for_each(|streak| streak.review(0, now));
-        self.0.iter().filter(|(_, streak)| streak.leaves_doubt()).map(|(node, _)| *node).collect()
+
+        // Nodes that have failed only while no other took a booking may have recovered together, without each being asked.
+        if has_any_recovered {
+            self.failures.retain(|_, streak| streak.since() < self.served_at);
+        }
+        self.served_at = outcomes.served_at(Errand::Booking);
+
+        self.failures.values_mut().for_each(|streak| streak.review(0, now));
+        self.failures.iter().filter(|(_, streak)| streak.leaves_doubt()).map(|(node, _)| *node).collect()
     }
 }
 

@@ -101,6 +101,39 @@ fn a_node_that_fails_several_travellers_is_suspected_only_while_gateways_are_par
     }
 }
 
+/// Returns the ledger of a gateway that misses another, after these nodes have failed a new traveller in each of ten seconds. The
+/// `sound` one has taken their bookings, without its being known that they were the same.
+fn suspecting(nodes: &[usize], sound: Option<usize>, status: &Status) -> Ledger {
+    let mut ledger = Ledger::default();
+    ledger.hear(&[Account { is_outdated: true, ..Account::default() }], status);
+    for at in 10..20 {
+        let failed = nodes.iter().map(|node| (*node, keyed(at, Outcome::Failed)));
+        let served = sound.map(|node| (node, keyless(at, Outcome::Succeeded)));
+        ledger.count(&Vec::from_iter(failed.chain(served)), status, second(at));
+        ledger.review(second(at));
+    }
+    ledger
+}
+
+/// Regression test: after a pause of the cluster "one may fail", and stopping the only working node ended bookings.
+#[test]
+fn a_suspicion_outlasts_a_stop() {
+    let mut ledger = suspecting(&[0], Some(2), after(0, &[]).status());
+    ledger.count(&[], after(30, &[(1, Killed), (2, Killed)]).status(), second(21));
+    assert_eq!(ledger.review(second(21)).suspected, [0].into());
+}
+
+/// Regression test: after a short fault of all nodes, those that nobody asked again held up a maintenance.
+#[test]
+fn suspected_nodes_are_cleared_together_only_if_no_other_has_taken_a_booking_meanwhile() {
+    let page = after(0, &[]);
+    for (sound, suspected) in [(None, vec![]), (Some(2), vec![1])] {
+        let mut ledger = suspecting(&[0, 1], sound, page.status());
+        ledger.count(&[(0, keyed(21, Outcome::Succeeded))], page.status(), second(21));
+        assert_eq!(Vec::from_iter(ledger.review(second(21)).suspected), suspected);
+    }
+}
+
 #[test]
 fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
     let (well, missing) = (after(0, &[]), after(30, &[(0, Killed)]));

@@ -8,6 +8,16 @@ fn the_end_of_a_doubt_does_not_show_from_when_on_a_page_is_complete() {
     assert_eq!(history(&[&of_page(latest)]).complete_from, 330_000);
 }
 
+/// Regression test: nodes "had failed the last bookings" for ten minutes in which they took all.
+#[test]
+fn a_suspicion_counts_only_while_its_gateway_answers() {
+    let mut replica = of_page(Page { suspected: [2].into(), ..page(&[(Watched, 1, NOW)], 0) });
+    assert_eq!(Vec::from_iter(history(&[&replica]).suspected), ["c"]);
+
+    replica.lose();
+    assert_eq!(history(&[&replica]).suspected.len(), 0);
+}
+
 #[test]
 fn pages_are_joined_unless_they_leave_a_hole_or_are_of_another_edition() {
     let all: Vec<Fact> = (1..10).map(|step| (Down, step * 10, step * 10 + 5)).collect();
