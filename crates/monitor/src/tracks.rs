@@ -6,7 +6,7 @@ use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{ANSWERS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, SILENCE_SHOWS_WITHIN};
+use crate::policy::{ANSWERS_WITHIN, LOSS_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, SILENCE_SHOWS_WITHIN};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded, Subject};
@@ -20,8 +20,8 @@ pub struct Tracks {
     pub nodes: Vec<NodeTracks>,
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
-    /// The tests from one node to another that have just been passing, each with the last time.
-    pub passed_at: BTreeMap<(usize, usize), Timestamp>,
+    /// The tests from one node to another that have just been passing, each with the first and the last time.
+    pub passing: BTreeMap<(usize, usize), (Timestamp, Timestamp)>,
     /// The links that this observer has seen to keep failing, for as long as the gateways say so too.
     pub seen_to_recur: BTreeSet<(usize, usize)>,
     /// For each node that is cut off: the peers to which its links have failed since then.
@@ -352,16 +352,20 @@ impl Tracks {
             track.update(Key::Link(link.0, link.1), finding.certain_if(cut_on_record.contains(link)), now);
             track.backdate(track.relapses.recurs_since());
 
-            // Not every link is tested, so a cut may show only when a failure elsewhere changes who tests whom.
-            let has_begun_to_fail =
-                |test| diagnosis.failing_tests.contains(&test) && self.passed_at.contains_key(&test);
+            // Not every link is tested, so a cut may show only when a failure elsewhere changes who tests whom. Until its first
+            // test has ended, the new tester repeats what it has heard.
+            let has_passed =
+                |test| self.passing.get(&test).is_some_and(|(from, to)| to.since(*from) >= LOSS_SHOWS_WITHIN);
+            let has_begun_to_fail = |test| diagnosis.failing_tests.contains(&test) && has_passed(test);
             if !has_begun_to_fail(*link) && !has_begun_to_fail((link.1, link.0)) {
                 track.doubt_beginning(now);
             }
         }
         self.links.retain(|_, track| track.is_recent());
-        self.passed_at.extend(diagnosis.passing_tests().map(|test| (test, now)));
-        self.passed_at.retain(|_, at| now.since(*at) < SILENCE_SHOWS_WITHIN);
+        for test in diagnosis.passing_tests() {
+            self.passing.entry(test).or_insert((now, now)).1 = now;
+        }
+        self.passing.retain(|_, (_, last)| now.since(*last) < SILENCE_SHOWS_WITHIN);
 
         let cut_off = (0..self.nodes.len()).filter(|node| self.nodes[*node].cut_off.is_found());
         self.unsound_at.extend(cut_off.filter(|node| !diagnosis.has_sound_links(*node)).map(|node| (node, now)));

@@ -49,10 +49,10 @@ fn a_cut_is_known_before_it_is_a_problem_and_neither_of_its_ends_is_asked_to_lea
 
 /// Regression test: a cut of 57 s showed only after the death of a third node, and had "lasted at most 28 s".
 #[test]
-fn the_beginning_of_a_cut_is_exact_only_if_the_test_that_fails_has_just_passed() {
-    for (tested_before, untested_for, is_exact) in [(2, 0, true), (2, 15, false), (0, 0, false)] {
+fn the_beginning_of_a_cut_is_exact_only_if_the_test_that_fails_has_just_been_passing() {
+    for (passed_for, untested_for, is_exact) in [(5, 0, true), (5, 15, false), (0, 0, false), (1, 0, false)] {
         let mut observer = Observer::settled();
-        for (peer, passed, seconds) in [(tested_before, true, 5), (0, true, untested_for), (2, false, 6)] {
+        for (peer, passed, seconds) in [(2, true, passed_for), (0, true, untested_for), (2, false, 6)] {
             for _ in 0..seconds {
                 let tests = vec![PeerTest { peer, passed: Some(passed), is_own: true, at: observer.now }];
                 observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
@@ -61,7 +61,7 @@ fn the_beginning_of_a_cut_is_exact_only_if_the_test_that_fails_has_just_passed()
         }
 
         let cut = observer.status().problem(Key::Link(1, 2)).expect("a cut");
-        assert_eq!(cut.is_exact, is_exact, "{tested_before}, {untested_for} s");
+        assert_eq!(cut.is_exact, is_exact, "{passed_for} s, {untested_for} s");
     }
 }
 
