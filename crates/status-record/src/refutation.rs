@@ -128,7 +128,9 @@ impl Witness {
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
-            Kind::Gateway => &[Kind::Stopped],
+            // Of two gateways that miss each other, the one with a stop is on the wrong side.
+            Kind::Gateway if subject.contains(&self.origin) => &[Kind::Stopped],
+            Kind::Gateway => &[],
             // Its gateway's checks are forbidden and no peer speaks of the node, so that one cannot tell whether the node runs.
             Kind::Unreachable if is_probed => &[],
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
@@ -154,6 +156,9 @@ impl Witness {
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
             silent.extend(self.sees_no_more_than(missed));
+        }
+        if *kind == Kind::Gateway {
+            silent.extend(self.reaches_no_node());
         }
         if *kind == Kind::Gateway && subject.contains(&self.origin) {
             // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
@@ -211,6 +216,15 @@ impl Witness {
             absences.iter().flat_map(|topic| self.times_of(topic)).collect::<Spans>().gaps(0..OPEN)
         };
         self.leaderless.without(&missed.iter().flat_map(reached).collect())
+    }
+
+    /// Returns the stops in which it has missed all its nodes. It then does not record that another gateway does so too.
+    fn reaches_no_node(&self) -> impl Iterator<Item = Range<u64>> {
+        let misses_all = |stop: &&Incident| {
+            let mut runs = self.runs.iter().filter(|run| run.span.contains(&stop.began));
+            runs.all(|run| run.nodes.iter().all(|node| stop.subject.contains(node)))
+        };
+        self.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(misses_all).map(Incident::span)
     }
 
     /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.

@@ -301,6 +301,19 @@ fn a_problem_goes_on_over_a_restart_of_all_gateways_although_one_that_does_not_k
     assert_eq!(facts(&[&first, &after(138)]), [(FailingCalls, 100, 130), (FailingCalls, 138, NOW)]);
 }
 
+/// Regression test: when the cluster stopped, two gateways that heard each other "failed their checks" on the word of a parted one.
+#[test]
+fn a_gateway_with_a_stop_refutes_the_outage_of_another_unless_it_reaches_no_node() {
+    let mut accusing = of_three_nodes(page(&[(Watched, 1, NOW), (Gateway, 100, 200)], 0));
+    accusing.ended[0].gateway = Some("b".into());
+
+    for (missed, stays) in [(vec![0, 1], false), (vec![0, 1, 2], true)] {
+        let mut stopped = of_three_nodes(page(&[(Watched, 1, NOW), (Stopped, 100, 200)], 0));
+        stopped.ended[0].nodes = missed;
+        assert_eq!(facts(&[&of_page(accusing.clone()), &of_page(stopped)]).contains(&(Gateway, 100, 200)), stays);
+    }
+}
+
 /// Regression test: a firewall had closed a gateway's port for an hour, and the incident vanished when it was opened again.
 #[test]
 fn a_gateway_refutes_its_own_outage_only_if_it_has_missed_another_one_too() {
