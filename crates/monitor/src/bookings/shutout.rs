@@ -20,6 +20,8 @@ pub struct Shutout {
 struct OfKind {
     /// When one was last served, through any gateway.
     served_at: Option<Timestamp>,
+    /// One has ever been, so the backend has the route.
+    has_route: bool,
     /// Those to try that have failed one here since, each with the last time.
     failing: BTreeMap<usize, Timestamp>,
     /// Those that have failed one since at any gateway, which a page may use for only some of the nodes.
@@ -72,7 +74,7 @@ impl Shutout {
         if to_try.contains(&node) {
             kind.failing.insert(node, now);
         }
-        if kind.turns_all_away(Some(to_try)) && (is_telling || read.outcome != ReadOutcome::Failed) {
+        if kind.turns_all_away(Some(to_try)) && (is_telling || kind.has_route || read.outcome != ReadOutcome::Failed) {
             kind.streak.fail(attempt, now);
         }
     }
@@ -102,6 +104,7 @@ impl Shutout {
 
     /// Records that a read was served through any gateway. Whoever gets the seats needs no departures.
     pub fn serve(&mut self, read: Read, at: Timestamp) {
+        self.kinds[read].has_route = true;
         for passed in Read::ALL.into_iter().filter(|passed| *passed <= read) {
             let kind = &mut self.kinds[passed];
             kind.served_at = kind.served_at.max(Some(at));

@@ -156,6 +156,25 @@ fn travellers_who_get_the_seats_need_no_departures_but_not_the_other_way_round()
     }
 }
 
+/// Regression test: bookings were 100 % available in a minute in which no node of an older backend served the seats.
+#[test]
+fn the_errors_of_an_older_backend_shut_travellers_out_once_it_has_shown_that_it_has_the_route() {
+    let mut page = after(0, &[]);
+    page.cluster.is_terse = true;
+    page.pass(40);
+    for (served_before, is_shut_out) in [(Read::Seats, true), (Read::Departures, false)] {
+        let mut ledger = Ledger::default();
+        count(&mut ledger, &page, 0, (0, served_before, ReadOutcome::Served));
+        for (at, node) in (1..30).flat_map(|at| (0..3).map(move |node| (at, node))) {
+            let (kind, outcome) = (Step::Load(Read::Seats), ReadOutcome::Failed);
+            let read = ReadAttempt { kind, order: at, began: second(at), outcome, is_refresh: false };
+            ledger.count_read(node, read, page.status(), second(at));
+            ledger.count(&[], page.status(), second(at));
+        }
+        assert_eq!(ledger.review(second(30)).failures.is_some(), is_shut_out);
+    }
+}
+
 #[test]
 fn what_failed_before_a_restart_of_the_gateway_is_over_when_that_kind_is_served() {
     let page = after(0, &[]);
