@@ -26,9 +26,16 @@ impl Suspicions {
         self.failures.entry(node).or_default().fail(attempt, now);
     }
 
-    /// Forgets a node that may be restarting, and the failures that a stop may explain, unless they were a suspicion before it.
+    /// Forgets the failures that a stop or the loss of their node may explain. A suspicion from before ends only with a restart, which
+    /// a node that is merely silent has not had.
     pub fn excuse(&mut self, status: &Status) {
-        self.failures.retain(|node, streak| !is_gone(*node, status) && (streak.leaves_doubt() || !status.is_stopped()));
+        self.failures.retain(|&node, streak| {
+            if streak.leaves_doubt() {
+                !is_gone(node, status) || status.nodes[node].is_silent()
+            } else {
+                !is_gone(node, status) && !status.is_stopped()
+            }
+        });
     }
 
     /// Returns the nodes whose failures are more than one traveller's mistakes. Pages may have gone to another gateway for a node, so

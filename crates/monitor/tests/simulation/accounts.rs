@@ -3,7 +3,7 @@
 use failover::Timestamp;
 use monitor::{Account, Attempt, Ledger, Outcome, Standing, Status, Verdict};
 
-use crate::cluster::Defect::Killed;
+use crate::cluster::Defect::{Frozen, Killed};
 use crate::ledger::{blamed_after, failing, keyed, keyless, second};
 use crate::rules::after;
 
@@ -117,10 +117,14 @@ fn suspecting(nodes: &[usize], sound: Option<usize>, status: &Status) -> Ledger 
 
 /// Regression test: after a pause of the cluster "one may fail", and stopping the only working node ended bookings.
 #[test]
-fn a_suspicion_outlasts_a_stop() {
-    let mut ledger = suspecting(&[0], Some(2), after(0, &[]).status());
-    ledger.count(&[], after(30, &[(1, Killed), (2, Killed)]).status(), second(21));
-    assert_eq!(ledger.review(second(21)).suspected, [0].into());
+fn a_suspicion_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
+    let cases =
+        [(vec![(1, Killed), (2, Killed)], 1), (vec![(0, Frozen), (1, Frozen), (2, Frozen)], 1), (vec![(0, Killed)], 0)];
+    for (defects, suspected) in cases {
+        let mut ledger = suspecting(&[0], Some(2), after(0, &[]).status());
+        ledger.count(&[], after(30, &defects).status(), second(21));
+        assert_eq!(ledger.review(second(21)).suspected.len(), suspected, "{defects:?}");
+    }
 }
 
 /// Regression test: after a short fault of all nodes, those that nobody asked again held up a maintenance.
