@@ -29,7 +29,7 @@ pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
 use doubt::Doubt;
 use excuses::{
-    Explanation, explanation, is_fault_of_node, is_gone, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum,
+    Explanation, explanation, is_fault_of_node, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum, seems_restarted,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
 pub use experience::{Experience, UnservedVisitors};
@@ -395,12 +395,12 @@ impl Ledger {
             self.outage_at = now;
         }
 
-        let restarted: Vec<usize> = self.blamed().filter(|node| is_gone(*node, status)).collect();
+        let restarted: Vec<usize> = self.blamed().filter(|node| seems_restarted(*node, status)).collect();
         self.verdicts
             .extend(restarted.into_iter().map(|node| (node, Verdict { standing: Standing::Restarted, at: now })));
 
         self.suspects.retain(|node, suspect| {
-            if is_gone(*node, status) {
+            if seems_restarted(*node, status) {
                 return false;
             }
             if suspect.is_known_to_fail() {
@@ -414,7 +414,7 @@ impl Ledger {
         self.repetitions.review(|node| is_electing || has_other_problem(node, status), now);
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
-        self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
+        self.reads.forget(|node| seems_restarted(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
         self.outcomes.forget(|node| status.is_stopped() || is_lost(node, status), now);
 

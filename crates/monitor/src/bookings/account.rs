@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::Timestamp;
 
 use super::outcomes::Services;
-use super::{Ledger, is_gone};
+use super::{Ledger, seems_restarted};
 use crate::Status;
 use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
 use crate::streak::Streak;
@@ -97,7 +97,7 @@ impl Ledger {
             for (booking, node) in &account.served {
                 self.hear_of_served(*booking, *node);
             }
-            for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !is_gone(**node, status)) {
+            for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !seems_restarted(**node, status)) {
                 self.adopt(*node, *verdict);
             }
         }

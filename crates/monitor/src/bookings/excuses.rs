@@ -71,15 +71,16 @@ pub fn fails_own_calls(node: usize, status: &Status) -> bool {
     fault == Some(Fault::FailingCalls(Failing::Calls))
 }
 
-/// A node that is restarted begins anew. If that is quick, it fails only one check.
-pub fn is_gone(index: usize, status: &Status) -> bool {
+/// Returns whether the process of a node has ended, so that the next one begins anew. If the restart is quick, it fails only one check.
+/// A node that is merely silent may wake up with the fault that it had.
+pub fn seems_restarted(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return false };
-    node.is_gone() || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
+    (node.is_gone() && !node.is_silent()) || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
 }
 
 /// Returns whether the node is gone, or out of the gateway's reach. The checks show when that is over.
 pub fn is_lost(index: usize, status: &Status) -> bool {
-    is_gone(index, status) || status.nodes.get(index).is_some_and(|node| node.contact == Contact::Lost)
+    seems_restarted(index, status) || status.nodes.get(index).is_some_and(|node| node.contact == Contact::Lost)
 }
 
 /// Returns whether what travellers meet with at a node is not held against it.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::Timestamp;
 
 use super::outcomes::{Errand, Outcomes};
-use super::{ReliedOn, is_gone};
+use super::{ReliedOn, is_lost, seems_restarted};
 use crate::streak::Streak;
 use crate::usability::Usability;
 use crate::{Attempt, NodeStatus, Status};
@@ -26,14 +26,13 @@ impl Suspicions {
         self.failures.entry(node).or_default().fail(attempt, now);
     }
 
-    /// Forgets the failures that a stop or the loss of their node may explain. A suspicion from before ends only with a restart, which
-    /// a node that is merely silent has not had.
+    /// Forgets the failures that a stop or the loss of their node may explain. A suspicion from before ends only with a restart.
     pub fn excuse(&mut self, status: &Status) {
         self.failures.retain(|&node, streak| {
             if streak.leaves_doubt() {
-                !is_gone(node, status) || status.nodes[node].is_silent()
+                !seems_restarted(node, status)
             } else {
-                !is_gone(node, status) && !status.is_stopped()
+                !is_lost(node, status) && !status.is_stopped()
             }
         });
     }

@@ -127,6 +127,24 @@ fn a_suspicion_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
     }
 }
 
+#[test]
+fn the_blame_for_bookings_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
+    let page = after(0, &[]);
+    let cases = [
+        (vec![(1, Killed), (2, Killed)], vec![0]),
+        (vec![(0, Frozen), (1, Frozen), (2, Frozen)], vec![0]),
+        (vec![(0, Frozen)], vec![0]),
+        (vec![(0, Killed)], vec![]),
+    ];
+    for (defects, blamed) in cases {
+        let mut ledger = failing(&page, 0, 20, 2);
+        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
+
+        blamed_after(&mut ledger, &after(30, &defects), (22, 22), &[]);
+        assert_eq!(blamed_after(&mut ledger, &page, (23, 23), &[]), blamed, "{defects:?}");
+    }
+}
+
 /// Regression test: after a short fault of all nodes, those that nobody asked again held up a maintenance.
 #[test]
 fn suspected_nodes_are_cleared_together_only_if_no_other_has_taken_a_booking_meanwhile() {
