@@ -370,15 +370,17 @@ impl<'a> Diagnosis<'a> {
     }
 
     pub fn reaches(&self, from: usize, to: usize) -> bool {
-        self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
+        self.reached_by(from).any(|peer| peer == to)
+    }
+
+    /// Returns the peers that have passed a node's own tests.
+    fn reached_by(&self, node: usize) -> impl Iterator<Item = usize> {
+        self.nodes[node].tests().iter().filter(|test| test.is_own && test.passed == Some(true)).map(|test| test.peer)
     }
 
     /// Returns each node that [reaches](Self::reaches) another, with that one.
     pub fn passing_tests(&self) -> impl Iterator<Item = (usize, usize)> {
-        self.nodes.iter().enumerate().flat_map(|(from, node)| {
-            let passing = node.tests().iter().filter(|test| test.is_own && test.passed == Some(true));
-            passing.map(move |test| (from, test.peer))
-        })
+        (0..self.nodes.len()).flat_map(move |from| self.reached_by(from).map(move |to| (from, to)))
     }
 
     /// A test in the opposite direction outweighs only hearsay.

@@ -70,6 +70,10 @@ pub const NEWS_TAKES: Duration = secs(5);
 pub const GATEWAY_FINDS_WITHIN: Duration = secs(12);
 /// A peer's test says something about a change only if it ended this much later.
 pub const TEST_TAKES: Duration = secs(1);
+/// A node that becomes the tester of a peer repeats what it has heard until its first test has ended, which takes at most this time.
+pub const TESTS_ITSELF_WITHIN: Duration = secs(3);
+/// A cut that is found this soon after its link has passed a test has begun in between.
+pub const CUT_SHOWS_WITHIN: Duration = secs(10);
 /// What a peer has heard from others lags behind until they have failed three tests.
 pub const HEARSAY_TAKES: Duration = secs(6);
 /// What waits for such news is confirmed at this age.

@@ -6,7 +6,7 @@ use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::{ANSWERS_WITHIN, LOSS_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, SILENCE_SHOWS_WITHIN};
+use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, TESTS_ITSELF_WITHIN};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Failures, Fault, Key, Recorded, Subject};
@@ -352,10 +352,9 @@ impl Tracks {
             track.update(Key::Link(link.0, link.1), finding.certain_if(cut_on_record.contains(link)), now);
             track.backdate(track.relapses.recurs_since());
 
-            // Not every link is tested, so a cut may show only when a failure elsewhere changes who tests whom. Until its first
-            // test has ended, the new tester repeats what it has heard.
+            // Not every link is tested, so a cut may show only when a failure elsewhere changes who tests whom.
             let has_passed =
-                |test| self.passing.get(&test).is_some_and(|(from, to)| to.since(*from) >= LOSS_SHOWS_WITHIN);
+                |test| self.passing.get(&test).is_some_and(|(from, to)| to.since(*from) >= TESTS_ITSELF_WITHIN);
             let has_begun_to_fail = |test| diagnosis.failing_tests.contains(&test) && has_passed(test);
             if !has_begun_to_fail(*link) && !has_begun_to_fail((link.1, link.0)) {
                 track.doubt_beginning(now);
@@ -365,7 +364,7 @@ impl Tracks {
         for test in diagnosis.passing_tests() {
             self.passing.entry(test).or_insert((now, now)).1 = now;
         }
-        self.passing.retain(|_, (_, last)| now.since(*last) < SILENCE_SHOWS_WITHIN);
+        self.passing.retain(|_, (_, last)| now.since(*last) < CUT_SHOWS_WITHIN);
 
         let cut_off = (0..self.nodes.len()).filter(|node| self.nodes[*node].cut_off.is_found());
         self.unsound_at.extend(cut_off.filter(|node| !diagnosis.has_sound_links(*node)).map(|node| (node, now)));
