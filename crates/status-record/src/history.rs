@@ -102,11 +102,15 @@ impl History {
             let unheard_since = replica.is_lost().then_some(witness.heard_at);
             let reliance = |nodes| Reliance { gateway: replica.origin.clone(), nodes, unheard_since };
             let page = replica.page();
-            relied_on.extend(page.relied_on.iter().map(|group| reliance(replica.machines_at(group, machines))));
-            stand_ins
-                .extend(replica.machines_at(&page.stand_ins, machines).into_iter().map(|node| reliance(vec![node])));
+            let nodes = replica.nodes(machines);
+            let machines_at = |positions: &BTreeSet<usize>| -> Vec<String> {
+                positions.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
+            };
+
+            relied_on.extend(page.relied_on.iter().map(|group| reliance(machines_at(group))));
+            stand_ins.extend(machines_at(&page.stand_ins).into_iter().map(|node| reliance(vec![node])));
             if !replica.is_lost() {
-                suspected.extend(replica.machines_at(&page.suspected, machines));
+                suspected.extend(machines_at(&page.suspected));
             }
         }
 

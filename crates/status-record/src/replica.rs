@@ -179,14 +179,8 @@ impl Replica {
         self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
-    /// Returns the machines at these positions of the gateway's list.
-    pub(crate) fn machines_at(&self, positions: &BTreeSet<usize>, machines: &Machines<'_>) -> Vec<String> {
-        let nodes = self.nodes(machines);
-        positions.iter().filter_map(|position| nodes.get(*position)?.clone()).collect()
-    }
-
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.
-    fn nodes(&self, machines: &Machines<'_>) -> Vec<Option<String>> {
+    pub(crate) fn nodes(&self, machines: &Machines<'_>) -> Vec<Option<String>> {
         let Machines { ids, keys, find_former, .. } = *machines;
         let own = &self.page.keys;
         if own.is_empty() || keys.is_empty() || own == keys {
