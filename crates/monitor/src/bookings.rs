@@ -29,7 +29,8 @@ pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
 use doubt::Doubt;
 use excuses::{
-    Explanation, explanation, is_fault_of_node, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum, seems_restarted,
+    Explanation, explanation, is_fault_of_node, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum,
+    seems_restarted,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
 pub use experience::{Experience, UnservedVisitors};
@@ -166,8 +167,8 @@ impl Ledger {
         // An older backend may answer a route that it lacks with 500.
         let is_telling = reports_quorum(node, status);
         match read.outcome {
-            ReadOutcome::Served | ReadOutcome::Abandoned { was_served: true } => self.reads.serve(node, read.kind),
-            ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
+            ReadOutcome::Served | ReadOutcome::Abandoned { was_served: true } => self.reads.serve(node, read.kind, now),
+            ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind, now),
             ReadOutcome::Failed | ReadOutcome::Unanswered if is_telling => self.reads.fail(node, read, now),
             _ => {}
         }
@@ -350,6 +351,7 @@ impl Ledger {
                 by_nodes: is_in_doubt && failures.is_none(),
                 by_gateway: self.is_turning_away && self.serves_nobody(now),
             },
+            serving_since: failing_nodes.keys().filter_map(|node| Some((*node, self.serves_since(*node)?))).collect(),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
@@ -373,6 +375,13 @@ impl Ledger {
     fn serves_nobody(&self, now: Timestamp) -> bool {
         let served_at = self.outcomes.served_at(Errand::load(Read::Seats)).max(self.succeeded_at);
         served_at.is_none_or(|at| now.since(at) >= SERVED_AGAIN_WITHIN)
+    }
+
+    /// Returns since when a node has served every kind of request that it is blamed for.
+    fn serves_since(&self, node: usize) -> Option<Timestamp> {
+        let of_bookings = self.suspects.get(&node).filter(|suspect| suspect.is_blamed()).map(Suspect::serves_since);
+        let all: Option<Vec<Timestamp>> = self.reads.recoveries(node).chain(of_bookings).collect();
+        all?.into_iter().max()
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {

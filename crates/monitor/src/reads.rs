@@ -121,8 +121,9 @@ pub struct FailedReads(BTreeMap<(usize, Step), Excess>);
 struct Excess {
     count: u32,
     unanswered: u32,
-    /// How many it has served since the last of them.
+    /// How many it has served since the last of them, and when the first of those.
     served: u32,
+    served_since: Option<Timestamp>,
     first: Timestamp,
     last: Timestamp,
     /// The order of all of them, while they may be one traveller's mistake.
@@ -133,29 +134,30 @@ impl FailedReads {
     pub fn fail(&mut self, node: usize, read: ReadAttempt, now: Timestamp) {
         // A backend may answer a wrong password with an error, or late on purpose.
         let sole_order = (read.kind == Step::SignIn).then_some(read.order);
-        let new = Excess { count: 0, unanswered: 0, served: 0, first: now, last: now, sole_order };
+        let new = Excess { count: 0, unanswered: 0, served: 0, served_since: None, first: now, last: now, sole_order };
         let failures = self.0.entry((node, read.kind)).or_insert(new);
         failures.sole_order.take_if(|order| *order != read.order);
         failures.count = failures.count.saturating_add(1);
         failures.unanswered = failures.unanswered.saturating_add(u32::from(read.outcome == ReadOutcome::Unanswered));
         failures.served = 0;
+        failures.served_since = None;
         failures.last = now;
     }
 
     /// Continues the failures of an earlier run, of which the `last` has ended at this time.
     pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
         let first = last.saturating_sub(FAILING_FOR);
-        self.0.insert(
-            (node, step),
-            Excess { count: FAILING_ATTEMPTS, unanswered: 0, served: 0, first, last, sole_order: None },
-        );
+        let count = FAILING_ATTEMPTS;
+        let failures = Excess { count, unanswered: 0, served: 0, served_since: None, first, last, sole_order: None };
+        self.0.insert((node, step), failures);
     }
 
     /// A node that fails most reads serves one now and then, so each makes up for only one failure. Once the failures are a
     /// problem, trust has to be earned back.
-    pub fn serve(&mut self, node: usize, step: Step) {
+    pub fn serve(&mut self, node: usize, step: Step, now: Timestamp) {
         let Some(failures) = self.0.get_mut(&(node, step)) else { return };
         failures.served += 1;
+        failures.served_since.get_or_insert(now);
         if !failures.is_long() {
             failures.count -= 1;
             failures.unanswered = failures.unanswered.saturating_sub(1);
@@ -167,8 +169,8 @@ impl FailedReads {
     }
 
     /// The other nodes may be no slower than this one, and only have been left sooner. What is a problem already stays one.
-    pub fn serve_late(&mut self, node: usize, step: Step) {
-        self.serve(node, step);
+    pub fn serve_late(&mut self, node: usize, step: Step, now: Timestamp) {
+        self.serve(node, step, now);
         self.0
             .retain(|(_, kind), failures| *kind != step || failures.unanswered < failures.count || failures.is_long());
     }
@@ -187,6 +189,12 @@ impl FailedReads {
     pub fn nodes(&self, counts: impl Fn(Step) -> bool) -> impl Iterator<Item = usize> {
         let long = self.0.iter().filter(move |((_, step), failures)| counts(*step) && failures.is_long());
         long.map(|((node, _), _)| *node)
+    }
+
+    /// Returns for each kind of read that is a problem at a node since when it has served that again.
+    pub fn recoveries(&self, node: usize) -> impl Iterator<Item = Option<Timestamp>> {
+        let long = self.0.iter().filter(move |((failing, _), failures)| *failing == node && failures.is_long());
+        long.map(|(_, failures)| failures.served_since)
     }
 }
 

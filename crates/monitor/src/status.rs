@@ -94,6 +94,8 @@ pub struct NodeStatus {
     pub elsewhere: Elsewhere,
     /// It is blamed for bookings that have failed through the observer itself.
     pub is_blamed_here: bool,
+    /// See [`crate::Experience::serving_since`].
+    pub serves_since: Option<Timestamp>,
     /// One of its problems has returned within the last minute. It need not be unstable yet.
     pub has_relapsed: bool,
     /// Only a health check can bring what the monitor has to know about it.

@@ -99,6 +99,11 @@ impl Suspect {
         self.is_blamed
     }
 
+    /// Returns since when it has served bookings without failing one.
+    pub fn serves_since(&self) -> Option<Timestamp> {
+        (self.served > 0).then(|| self.served_since.max(self.doubted_at))
+    }
+
     /// Returns since when it has failed again and again.
     pub fn recurs_since(&self) -> Option<Timestamp> {
         self.relapses.recurs_since()

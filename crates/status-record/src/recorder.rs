@@ -96,7 +96,8 @@ struct Open {
     incident: Incident,
     /// When it ceased to be found. It may still come back.
     cleared: Option<u64>,
-    /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers.
+    /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers. Of a node that has
+    /// failed travellers: when it began to serve them again, before it was trusted.
     resumed: Option<u64>,
     /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
@@ -112,6 +113,8 @@ struct Open {
 struct Found {
     incident: Incident,
     cleared: Option<u64>,
+    /// See [`NodeStatus::serves_since`].
+    serves_since: Option<u64>,
     may_begin: bool,
 }
 
@@ -214,9 +217,14 @@ impl Recorder {
     fn find(&self, moment: &Moment<'_>) -> BTreeMap<Topic, Found> {
         let mut all = BTreeMap::new();
         for problem in moment.status.problems.iter().filter(|problem| moment.status.is_observed(problem)) {
+            let serves_since = match problem.key {
+                Key::FailingCalls(node) => moment.status.nodes[node].serves_since,
+                _ => None,
+            };
             let found = Found {
                 incident: self.incident_of(problem, moment),
                 cleared: problem.clearing_since.map(|at| moment.ms(at)),
+                serves_since: serves_since.map(|at| moment.ms(at)),
                 may_begin: problem.is_confirmed && !(moment.is_simulated)(problem),
             };
             all.insert(found.incident.topic(), found);
@@ -226,7 +234,7 @@ impl Recorder {
             if incident.began < self.began_ms + FIRST_LOOK_MS {
                 incident.began = self.began_ms;
             }
-            all.insert(incident.topic(), Found { incident, cleared: None, may_begin: true });
+            all.insert(incident.topic(), Found { incident, cleared: None, serves_since: None, may_begin: true });
         }
         all
     }
@@ -413,6 +421,12 @@ impl Open {
                 (known.began + UNDER_WAY_MS).max(moment.now_ms.saturating_sub(ANSWERS_WITHIN.as_millis() as u64));
             let mut bookings = self.resumed.into_iter().chain(moment.booked_ms());
             self.resumed = bookings.find(|at| *at >= earliest);
+        }
+
+        if known.kind == Kind::FailingCalls && found.cleared.is_none() {
+            // Its service does not make up for what the observer's own requests or another gateway still find.
+            let earliest = if new.is_probed { Some(moment.now_ms) } else { self.resumed };
+            self.resumed = found.serves_since.map(|at| at.max(earliest.unwrap_or(at)));
         }
 
         let is_in_spite_of = known.kind.is_listed() && known.kind != Kind::FailingBookings && found.cleared.is_none();

@@ -484,6 +484,26 @@ fn an_incident_says_which_requests_its_node_fails_now_and_whether_travellers_hav
     assert_eq!(seen, [(true, true), (true, true), (true, false), (true, false)]);
 }
 
+#[test]
+fn the_incident_of_a_node_ends_when_it_has_begun_to_serve_travellers_for_good() {
+    let (reads, checks) = (Failing::CallsOfGateway, Failing::Checks);
+    let cases = [
+        ([(reads, Some(23)), (reads, Some(23)), (reads, Some(23))], 23),
+        ([(reads, Some(23)), (reads, None), (reads, Some(42))], 42),
+        ([(reads, Some(23)), (reads, Some(23)), (reads, None)], 60),
+        ([(reads, Some(23)), (checks, Some(23)), (reads, Some(23))], 40),
+    ];
+    for (course, end) in cases {
+        let mut gateway = Gateway::new();
+        gateway.at(22, &[problem(Key::FailingCalls(0), Fault::FailingCalls(reads), 20)], 0);
+        for (second, (failing, serves_since)) in [30, 40, 50].into_iter().zip(course) {
+            gateway.status.nodes[0].serves_since = serves_since.map(|at: u64| Timestamp::from_millis(at * 1_000));
+            gateway.at(second, &[problem(Key::FailingCalls(0), Fault::FailingCalls(failing), 20)], 0);
+        }
+        assert_eq!(gateway.at(60, &[], 0)[0].ended, Some(end * 1_000), "{course:?}");
+    }
+}
+
 /// Regression test: an hour of failing reads was listed as "only sign-ins", because those were the last to be cleared.
 #[test]
 fn an_incident_that_has_ended_names_the_requests_only_if_they_were_the_same_all_along() {

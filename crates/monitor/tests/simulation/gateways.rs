@@ -217,6 +217,19 @@ fn a_verdict_ends_with_that_of_its_witness_although_a_gateway_that_has_adopted_i
     assert_eq!(problems(&page), []);
 }
 
+/// Regression test: the minute in which a node earned its trust back was listed as an outage, and lowered its availability.
+#[test]
+fn a_node_is_listed_as_failing_bookings_until_its_repair_and_not_until_it_is_trusted_again() {
+    let mut page = with_adopted_verdict();
+    page.cluster.defects.clear();
+    let repaired_ms = calendar_ms(page.now);
+    page.pass(90);
+
+    let failures = page.load_history().incidents.iter().filter(|one| one.kind == Kind::FailingCalls);
+    let late_by = Vec::from_iter(failures.map(|one| one.span().end.abs_diff(repaired_ms) / 1_000));
+    assert!(matches!(late_by[..], [0..=INEXACT_BY]), "{late_by:?}");
+}
+
 /// Regression test: a gateway came back from its upgrade with the blame of a node that had been repaired meanwhile.
 #[test]
 fn a_gateway_that_restarts_does_not_bring_back_a_verdict_that_it_had_only_adopted() {

@@ -5,7 +5,7 @@ use monitor::{
     ReadOutcome, Remedy, Status, Step,
 };
 
-use crate::cluster::Defect::{CannotReach, Killed};
+use crate::cluster::Defect::{CannotReach, Frozen, Killed};
 use crate::ledger::{blamed_after, second};
 use crate::observer::Observer;
 use crate::page::Page;
@@ -71,13 +71,33 @@ fn a_node_that_fails_most_reads_is_blamed_without_a_pause_and_one_that_serves_mo
 }
 
 #[test]
-fn a_node_that_fails_reads_does_not_recover_through_a_stop() {
-    let (well, stopped) = (after(0, &[]), after(30, &[(1, Killed), (2, Killed)]));
-    let mut ledger = Ledger::default();
-    for at in 1..=20 {
-        count(&mut ledger, &well, at, (0, Read::Seats, ReadOutcome::Failed));
+fn a_node_that_fails_reads_does_not_recover_through_a_stop_or_a_pause() {
+    let well = after(0, &[]);
+    for defects in [vec![(1, Killed), (2, Killed)], vec![(0, Frozen)]] {
+        let mut ledger = Ledger::default();
+        for at in 1..=20 {
+            count(&mut ledger, &well, at, (0, Read::Seats, ReadOutcome::Failed));
+        }
+        assert_eq!(blamed_after(&mut ledger, &after(30, &defects), (21, 21), &[]), [0], "{defects:?}");
     }
-    assert_eq!(blamed_after(&mut ledger, &stopped, (21, 21), &[]), [0]);
+}
+
+#[test]
+fn a_blamed_node_serves_again_from_when_it_has_served_each_kind_of_read_after_its_last_failure() {
+    let (page, mut ledger) = (after(0, &[]), Ledger::default());
+    ledger.resume_failed_reads(0, second(0));
+
+    let course = [
+        (1, Read::Seats, ReadOutcome::Served, None),
+        (2, Read::Departures, ReadOutcome::Served, Some(2)),
+        (3, Read::Departures, ReadOutcome::Served, Some(2)),
+        (4, Read::Seats, ReadOutcome::Failed, None),
+        (5, Read::Seats, ReadOutcome::Served, Some(5)),
+    ];
+    for (at, read, outcome, since) in course {
+        count(&mut ledger, &page, at, (0, read, outcome));
+        assert_eq!(ledger.review(second(at)).serving_since.get(&0).copied(), since.map(second), "at {at} s");
+    }
 }
 
 #[test]
