@@ -150,6 +150,7 @@ texts! {
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_from_here = "requêtes en échec depuis ce navigateur", "requests from here fail";
         row_failing_bookings = "a échoué à des réservations", "has failed bookings";
+        row_suspected = "n’a pas pris les dernières réservations", "has failed the last bookings";
         row_failing_sign_ins = "a échoué à des authentifications", "has failed sign-ins";
         row_failing_lately = "a échoué à des requêtes", "has failed requests";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";

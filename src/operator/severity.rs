@@ -45,6 +45,7 @@ impl Severity {
         let nodes = status.nodes.iter().map(|node| match node.contact {
             _ if node.maintenance.is_some() => Self::Ok,
             Contact::Lost | Contact::Doubtful | Contact::Irregular => Self::Degraded,
+            _ if node.is_only_suspected() => Self::Degraded,
             Contact::Returning => Self::Recovering,
             Contact::Unchecked => Self::Checking,
             Contact::Steady if node.is_learner => Self::Recovering,
@@ -135,6 +136,7 @@ mod tests {
             (with_problems(&[lagging]), "degraded", "warn"),
             (with_contact(Contact::Irregular), "degraded", "warn"),
             (changed(well(3), |status| status.stops_recur = true), "degraded", "warn"),
+            (changed(well(3), |status| status.nodes[1].is_suspected = true), "degraded", "warn"),
             (with_contact(Contact::Returning), "recovering", "wait"),
             (with_contact(Contact::Unchecked), "checking", "wait"),
             (changed(well(3), |status| status.bookings = Bookings::Unknown), "checking", "wait"),

@@ -46,8 +46,8 @@ pub struct Advice {
     pub remedy: Remedy,
     /// Where to do it; none if it concerns the cluster as a whole.
     pub nodes: Vec<usize>,
-    /// What it is for, all of one kind; none for nodes in maintenance or outside the list, between two stops of bookings, and while no
-    /// node answers.
+    /// What it is for, all of one kind; none for nodes that are suspected, in maintenance or outside the list, between two stops of
+    /// bookings, and while no node answers.
     pub problems: Vec<Problem>,
 }
 
@@ -149,6 +149,11 @@ impl Status {
 
         if self.stops_recur && all.is_empty() {
             all.push(if self.was_last_stop_at_gateway { REPAIR_GATEWAY } else { FIND_CAUSE });
+        }
+
+        let suspected = self.nodes_where(NodeStatus::is_only_suspected);
+        if !suspected.is_empty() && self.bookings != Bookings::No {
+            all.push(Advice { remedy: Remedy::ReadLog, nodes: suspected, problems: Vec::new() });
         }
 
         // Somebody may be working on these machines, so they come last. A node that answers may be unable to vote in their place.

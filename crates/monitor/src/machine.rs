@@ -316,7 +316,6 @@ impl Monitor {
             relied_on: needs.relied_on(&nodes),
             ways_to_leader: ReliedOn::new(),
             needs,
-            suspected: self.tracks.experience.suspected.clone(),
             nodes,
             problems,
             advice: Vec::new(),

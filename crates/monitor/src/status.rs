@@ -94,6 +94,8 @@ pub struct NodeStatus {
     pub elsewhere: Elsewhere,
     /// It is blamed for bookings that have failed through the observer itself.
     pub is_blamed_here: bool,
+    /// See [`crate::Experience::suspected`].
+    pub is_suspected: bool,
     /// See [`crate::Experience::serving_since`].
     pub serves_since: Option<Timestamp>,
     /// One of its problems has returned within the last minute. It need not be unstable yet.
@@ -161,6 +163,11 @@ impl NodeStatus {
         self.maintenance == Some(Maintenance::OutOfService)
     }
 
+    /// Returns whether it is suspected of failing bookings, and there is nothing else to say of it.
+    pub fn is_only_suspected(&self) -> bool {
+        self.is_suspected && self.contact.answers_well() && self.problems.is_empty() && self.maintenance.is_none()
+    }
+
     pub fn is_healthy(&self) -> bool {
         self.works() && self.contact == Contact::Steady
     }
@@ -168,7 +175,7 @@ impl NodeStatus {
     /// Returns whether it is healthy, or will be once it has been observed for a while.
     fn works(&self) -> bool {
         let is_about_address = |problem: &Problem| matches!(problem.key, Key::Misconfigured(_));
-        self.votes && self.contact.answers_well() && self.problems.iter().all(is_about_address)
+        self.votes && self.contact.answers_well() && !self.is_suspected && self.problems.iter().all(is_about_address)
     }
 }
 
@@ -186,8 +193,6 @@ pub struct Status {
     pub stops_recur: bool,
     /// What a gateway records of its travellers.
     pub needs: Needs,
-    /// See [`crate::Experience::suspected`].
-    pub suspected: BTreeSet<usize>,
     /// What follows from these for the nodes that run, whatever the majority.
     pub relied_on: ReliedOn,
     /// The groups of nodes of which one has to remain, so that bookings get to this leader or the next.

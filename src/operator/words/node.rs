@@ -24,6 +24,7 @@ pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> Stri
         Contact::Lost if is_out => maintenance().unreached,
         _ if is_out => maintenance().is_planned,
         Contact::Lost | Contact::Doubtful | Contact::Irregular => monitor().irregular,
+        _ if node.is_only_suspected() => problems().row_suspected,
         Contact::Returning => monitor().coming_back,
         Contact::Unchecked => monitor().being_checked,
         Contact::Steady if node.lacks_majority => monitor().alone,
@@ -47,6 +48,7 @@ pub fn appearance(node: &NodeStatus) -> NodeState {
     match node.contact {
         Contact::Lost => NodeState::Failed,
         Contact::Unchecked => NodeState::Unknown,
+        _ if node.is_only_suspected() => NodeState::Suspect,
         Contact::Returning if node.problems.is_empty() => NodeState::Recovering,
         Contact::Steady if node.problems.is_empty() && !node.lacks_majority => NodeState::Healthy,
         _ => NodeState::Suspect,
@@ -131,6 +133,10 @@ mod tests {
         let mut alone = node(Contact::Steady, &[]);
         alone.lacks_majority = true;
         assert_eq!((&*words(&alone), appearance(&alone)), ("healthy, no majority", NodeState::Suspect));
+
+        let mut suspected = node(Contact::Steady, &[]);
+        suspected.is_suspected = true;
+        assert_eq!((&*words(&suspected), appearance(&suspected)), ("has failed the last bookings", NodeState::Suspect));
     }
 
     #[test]

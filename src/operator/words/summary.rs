@@ -170,14 +170,11 @@ fn statements(status: &Status) -> Vec<String> {
     if status.unserved.by_nodes && status.bookings != Bookings::No {
         sentences.push(problems().unserved.to_owned());
     }
-    let bottleneck = status.bottleneck();
-    if !bottleneck.is_empty() {
-        let suspected = Vec::from_iter(status.suspected.iter().copied());
-        sentences.push(if suspected.is_empty() {
-            problems().bottleneck.fill([&with_article(&bottleneck)])
-        } else {
-            about(problems().suspected, &suspected) + "."
-        });
+    let (suspected, bottleneck) = (status.nodes_where(NodeStatus::is_only_suspected), status.bottleneck());
+    if !suspected.is_empty() {
+        sentences.push(about(problems().suspected, &suspected) + ".");
+    } else if !bottleneck.is_empty() {
+        sentences.push(problems().bottleneck.fill([&with_article(&bottleneck)]));
     }
     sentences
         .extend(others.iter().filter(|(_, nodes)| !nodes.is_empty()).map(|(form, nodes)| about(*form, nodes) + "."));

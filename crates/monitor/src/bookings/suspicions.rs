@@ -59,15 +59,20 @@ impl Suspicions {
 }
 
 impl Status {
+    /// Returns the nodes that may be failing bookings, whatever else is wrong with them.
+    pub fn suspected(&self) -> BTreeSet<usize> {
+        self.nodes_where(|node| node.is_suspected).into_iter().collect()
+    }
+
     /// Returns what travellers need because of the suspected nodes: one of the others. If none is left, any may be the one that works.
     pub(crate) fn needed_beside_suspected(&self) -> ReliedOn {
-        if self.suspected.is_empty() {
+        if self.suspected().is_empty() {
             return ReliedOn::new();
         }
 
         let is_trusted = |node: &usize| {
             let is_in_service = !self.nodes[*node].is_out_of_service();
-            is_in_service && self.usability(*node) >= Usability::Usable && !self.suspected.contains(node)
+            is_in_service && self.usability(*node) >= Usability::Usable && !self.nodes[*node].is_suspected
         };
         let trusted: BTreeSet<usize> = (0..self.nodes.len()).filter(is_trusted).collect();
         if trusted.is_empty() {

@@ -66,6 +66,7 @@ impl Monitor {
             unreported_since: evidence.unreported_since(self.lookout.now),
             elsewhere: evidence.dispute().verdict,
             is_blamed_here: self.tracks.experience.blamed_here.contains(&node),
+            is_suspected: self.tracks.experience.suspected.contains(&node),
             serves_since: self.tracks.experience.serving_since.get(&node).copied(),
             has_relapsed: tracks.relapses().occurrences() > 1,
             needs_check: contact == Contact::Unchecked

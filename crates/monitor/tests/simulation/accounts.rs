@@ -1,7 +1,7 @@
 //! What a gateway concludes from the accounts of the others, and from its own earlier run.
 
 use failover::Timestamp;
-use monitor::{Account, Attempt, Ledger, Outcome, Standing, Status, Verdict};
+use monitor::{Account, Attempt, Experience, Ledger, Observation, Outcome, Remedy, Standing, Status, Verdict};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::ledger::{blamed_after, failing, keyed, keyless, second};
@@ -142,6 +142,24 @@ fn the_blame_for_bookings_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_rest
 
         blamed_after(&mut ledger, &after(30, &defects), (22, 22), &[]);
         assert_eq!(blamed_after(&mut ledger, &page, (23, 23), &[]), blamed, "{defects:?}");
+    }
+}
+
+#[test]
+fn the_log_of_a_suspected_node_is_to_be_read_unless_it_has_a_problem_or_bookings_have_stopped() {
+    let cases = [
+        (vec![], vec![(Remedy::ReadLog, vec![1])]),
+        (vec![(2, Killed)], vec![(Remedy::Start, vec![2]), (Remedy::ReadLog, vec![1])]),
+        (vec![(1, Killed)], vec![(Remedy::Start, vec![1])]),
+        (vec![(0, Killed), (2, Killed)], vec![(Remedy::Start, vec![0, 2])]),
+    ];
+    for (defects, expected) in cases {
+        let mut page = after(30, &defects);
+        page.gateways.clear();
+        page.hear(vec![Observation::Bookings(Experience { suspected: [1].into(), ..Experience::default() })]);
+
+        let advice = page.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone()));
+        assert_eq!(Vec::from_iter(advice), expected, "{defects:?}");
     }
 }
 

@@ -317,7 +317,7 @@ impl Gateway {
             reaches_node: Some(!self.is_blind()),
             relied_on: self.status().needs.groups.clone(),
             stand_ins: self.status().needs.stand_ins.clone(),
-            suspected: self.status().suspected.clone(),
+            suspected: self.status().suspected(),
             unserved: self.status().unserved,
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),

@@ -53,7 +53,7 @@ fn body(observer: &Mutex<Observer>, turned_away: TurnedAway, query: &str) -> Res
     let record = observer.record.as_ref().ok_or(Failure::NoSuchCall)?;
     let (content, last_booking_anywhere) = (Arc::clone(&record.content), record.last_booking_anywhere());
     let Status { bookings, unserved, .. } = *observer.status();
-    let suspected = observer.status().suspected.clone();
+    let suspected = observer.status().suspected();
     let (ids, reaches_node) = (observer.ids().to_vec(), observer.reaches_node());
     drop(observer);
 

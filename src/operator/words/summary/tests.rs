@@ -275,10 +275,13 @@ fn the_nodes_that_a_gateway_depends_on_are_named_and_not_to_be_stopped() {
 #[test]
 fn nodes_that_are_suspected_of_failing_bookings_are_the_reason_to_keep_the_other() {
     let mut status = well(3);
-    (status.suspected, status.relied_on) = ([0, 1].into(), [[2].into()].into());
+    status.nodes[0].is_suspected = true;
+    assert_eq!(told(&status)[0], "Bookings continue. Node 0 has failed the last bookings.");
 
-    let [title, _, explanation, _] = told(&status);
+    (status.nodes[1].is_suspected, status.relied_on) = (true, [[2].into()].into());
+    let [title, tally, explanation, _] = told(&status);
     assert_eq!(title, "Bookings continue. Nodes 0 and 1 have failed the last bookings.");
+    assert_eq!(tally, "1 of 3 nodes is healthy.");
     assert!(explanation.ends_with("Do not stop node 2."), "{explanation}");
 }
 
