@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::incident::{TOLERANCE_MS, Topic};
+use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::refutation::unrefuted_times;
 use crate::successes::outages_seen_by_others;
 use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
@@ -56,6 +56,7 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
         let known: Vec<Spans> = witnesses.iter().map(|witness| known_times(witness, witnesses)).collect();
         for stop in &mut incidents {
             name_gateway(stop, &unrefuted, &lockouts);
+            name_read(stop, witnesses);
             // The record that is missing may be that of the travellers' gateway.
             let is_any_missing = known.iter().any(|times| !times.overlaps(stop.span()));
             stop.has_uncounted_attempts |= stop.failed_attempts == 0 && is_any_missing;
@@ -89,9 +90,17 @@ fn name_gateway(stop: &mut Incident, common: &Spans, lockouts: &[(Range<u64>, &W
     if !common.overlaps(from..stop.span().end) {
         stop.gateway = Some(witness.origin.clone());
         stop.subject.clear();
-        let accounts = witness.incidents_of(&stop.topic()).iter().filter(|account| account.overlaps(stop));
-        let read = accounts.flat_map(Incident::much_failed_reads).map(|(read, _)| read).min();
-        stop.cause = read.filter(|_| stop.lost_attempts() == Some(0)).map(|read| read.as_str().to_owned());
+        stop.cause = None;
+    }
+}
+
+/// Names the read at which a stop has turned its travellers away, if none has got as far as a booking.
+fn name_read(stop: &mut Incident, witnesses: &[Witness]) {
+    let concerned = witnesses.iter().filter(|witness| stop.gateway.as_ref().is_none_or(|own| *own == witness.origin));
+    let accounts = concerned.flat_map(|witness| witness.incidents_of(&STOPS)).filter(|one| one.overlaps(stop));
+    let read = accounts.flat_map(Incident::much_failed_reads).map(|(read, _)| read).min();
+    if let Some(read) = read.filter(|_| stop.lost_attempts() == Some(0)) {
+        stop.cause = Some(read.as_str().to_owned());
     }
 }
 

@@ -4,6 +4,7 @@ use failover::Timestamp;
 use monitor::{Bookings, FailsAt, Fault, Key, Read, Remainder, Remedy};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use status_record::Kind;
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect};
@@ -149,6 +150,19 @@ fn the_reads_that_fail_in_a_stop_of_the_cluster_are_no_problem_of_their_own_and_
     assert_eq!((listed(&mut page, 0).len(), page.status().bookings), (1, Bookings::Yes));
 }
 
+/// Regression test: the list said only "no booking attempt failed" of a stop that had turned every traveller away.
+#[test]
+fn a_stop_in_which_nobody_has_got_as_far_as_a_booking_names_the_read_that_has_failed() {
+    let mut page = night_with(&[Some(Killed); 3]);
+    for second in 0..40 {
+        visit(&mut page, second, true);
+    }
+
+    let stops = page.load_history().incidents.iter().filter(|one| one.kind.is_of_bookings());
+    let stops = Vec::from_iter(stops.map(|stop| (stop.lost_attempts(), stop.failing_read())));
+    assert_eq!(stops, [(Some(0), Some(Read::Seats))]);
+}
+
 /// Returns a page whose travellers have got no seats for 40 s.
 fn shut_out() -> Page {
     let mut page = night_with(&[Some(FAILING); 3]);
@@ -182,7 +196,7 @@ fn seats_that_do_not_load_stay_one_outage_over_a_restart_of_the_gateway_a_short_
         visit(&mut page, second, false);
         assert!(page.gateways[1].status().problem(Key::FailingBookings).is_some(), "at {second} s");
     }
-    assert_eq!(page.load_history().incidents.iter().filter(|one| one.failing_read().is_some()).count(), 1);
+    assert_eq!(page.load_history().incidents.iter().filter(|one| one.kind == Kind::FailingBookings).count(), 1);
 }
 
 #[test]
