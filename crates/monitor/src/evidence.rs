@@ -12,7 +12,7 @@ mod tests;
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
-use crate::observation::{OnRecord, finds_no_process};
+use crate::observation::{OnRecord, finds_no_process, is_silence};
 use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
@@ -37,6 +37,8 @@ pub struct Evidence {
     dropouts: Dropouts,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
+    /// A check has hung, and none since has shown that its process runs or has ended.
+    has_hung: bool,
     /// Its peers miss it, while something else answers at its address.
     is_impersonated: bool,
     /// It is down, and its address has last led to another cluster. A report from there may still be that cluster's.
@@ -88,11 +90,22 @@ impl Evidence {
             }
         }
 
+        self.has_hung = self.is_hang(facts.check.and_then(|check| check.result.err()));
         self.was_foreign = facts.is_left_by_foreign_node();
         if self.was_foreign {
             (self.report, self.served) = (None, None);
         }
         self.facts = Some(if self.was_foreign { facts.without_identity() } else { facts });
+    }
+
+    /// A proxy answers 503 for a dead node at once, and for a frozen one only when it has given up waiting.
+    fn is_hang(&self, failure: Option<FailureReason>) -> bool {
+        if failure == Some(FailureReason::Status(503)) { self.has_hung } else { is_silence(failure) }
+    }
+
+    /// Returns whether its checks fail as those of a process that has stalled, and not ended.
+    pub fn hangs(&self) -> bool {
+        self.is_hang(self.failure())
     }
 
     /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without

@@ -106,6 +106,8 @@ pub struct NodeStatus {
     pub sole_tester: Option<usize>,
     /// Why its last health check has failed, or why it is lost.
     pub(crate) failure: Option<FailureReason>,
+    /// That failure is one of a process that has stalled, and not ended.
+    pub(crate) hangs: bool,
     /// It is known which member it is, and whether its peers reach that.
     pub is_named_by_peers: bool,
     /// Its peers do not reach it either.

@@ -241,6 +241,31 @@ fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_n
     }
 }
 
+/// Regression test: behind a proxy that answers 503 for a dead node, the restart that had cured it began a new incident.
+#[test]
+fn a_node_whose_proxy_answers_503_has_been_restarted_unless_its_checks_have_hung_first() {
+    let (unavailable, page) = (FailureReason::Status(503), after(0, &[]));
+    let cases = [
+        (vec![unavailable], 0),
+        (vec![FailureReason::TimedOut, unavailable], 1),
+        (vec![FailureReason::Status(504), unavailable], 1),
+        (vec![FailureReason::TimedOut, FailureReason::Network, unavailable], 0),
+    ];
+    for (course, blamed) in cases {
+        let mut ledger = failing(&page, 0, 20, 2);
+        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
+
+        let mut observer = Observer::settled();
+        for failure in &course {
+            observer.nodes[0].failure = Some(*failure);
+            observer.pass(10);
+        }
+        assert!(observer.monitor.status().nodes[0].is_gone());
+        ledger.count(&[], observer.monitor.status(), second(22));
+        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{course:?}");
+    }
+}
+
 #[test]
 fn timeouts_at_a_silent_node_are_failing_bookings_only_if_no_report_says_that_others_can_book() {
     for is_terse in [true, false] {
