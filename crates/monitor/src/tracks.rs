@@ -9,7 +9,7 @@ use crate::observation::OnRecord;
 use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, TESTS_ITSELF_WITHIN};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
-use crate::{Experience, Failing, Failures, Fault, Key, Recorded, Subject};
+use crate::{Contact, Experience, Failing, Failures, Fault, Key, Recorded, Subject};
 
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -120,7 +120,13 @@ impl Tracks {
             tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
         }
 
-        let failing_calls = seen(&tracks.failing_calls, failing_calls);
+        // A blame that outlasts a pause of its node is one problem.
+        let is_paused = evidence.contact() == Contact::Lost && evidence.hangs();
+        let failing_calls = if is_paused && self.experience.failing_nodes.contains_key(&node) {
+            Finding::Unknown
+        } else {
+            seen(&tracks.failing_calls, failing_calls)
+        };
         tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);
         tracks.failing_calls.backdate(fails_calls_since);
         tracks.lagging.update(Key::Lagging(node), seen(&tracks.lagging, log), now);

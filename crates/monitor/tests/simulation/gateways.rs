@@ -230,6 +230,18 @@ fn a_node_is_listed_as_failing_bookings_until_its_repair_and_not_until_it_is_tru
     assert!(matches!(late_by[..], [0..=INEXACT_BY]), "{late_by:?}");
 }
 
+#[test]
+fn a_node_that_fails_bookings_before_and_after_a_pause_has_one_incident_for_that() {
+    let mut page = with_adopted_verdict();
+    page.cluster.defects.push((0, Frozen));
+    page.pass(20);
+    page.cluster.defects.pop();
+    page.pass(20);
+
+    let failures = page.load_history().incidents.iter().filter(|one| one.kind == Kind::FailingCalls);
+    assert_eq!(Vec::from_iter(failures.map(Incident::is_open)), [true]);
+}
+
 /// Regression test: a gateway came back from its upgrade with the blame of a node that had been repaired meanwhile.
 #[test]
 fn a_gateway_that_restarts_does_not_bring_back_a_verdict_that_it_had_only_adopted() {
