@@ -26,7 +26,9 @@ impl Status {
             return Usability::None;
         }
 
-        if problems().any(|problem| matches!(problem.key, Key::Absent(_) | Key::FailingCalls(_) | Key::Unstable(_))) {
+        let fails_travellers =
+            |problem: &Problem| matches!(problem.key, Key::Absent(_) | Key::FailingCalls(_) | Key::Unstable(_));
+        if node.is_suspected || problems().any(fails_travellers) {
             return Usability::WithinReach;
         }
 

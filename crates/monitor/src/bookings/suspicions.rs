@@ -72,7 +72,7 @@ impl Status {
 
         let is_trusted = |node: &usize| {
             let is_in_service = !self.nodes[*node].is_out_of_service();
-            is_in_service && self.usability(*node) >= Usability::Usable && !self.nodes[*node].is_suspected
+            is_in_service && self.usability(*node) >= Usability::Usable
         };
         let trusted: BTreeSet<usize> = (0..self.nodes.len()).filter(is_trusted).collect();
         if trusted.is_empty() {

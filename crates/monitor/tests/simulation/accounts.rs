@@ -1,7 +1,9 @@
 //! What a gateway concludes from the accounts of the others, and from its own earlier run.
 
 use failover::Timestamp;
-use monitor::{Account, Attempt, Experience, Ledger, Observation, Outcome, Remedy, Standing, Status, Verdict};
+use monitor::{
+    Account, Attempt, Experience, Ledger, Observation, Obstacle, Outcome, Remedy, Standing, Status, Verdict,
+};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::ledger::{blamed_after, failing, keyed, keyless, second};
@@ -160,6 +162,22 @@ fn the_log_of_a_suspected_node_is_to_be_read_unless_it_has_a_problem_or_bookings
 
         let advice = page.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone()));
         assert_eq!(Vec::from_iter(advice), expected, "{defects:?}");
+    }
+}
+
+/// Regression test: "One may fail", and after the leader's death the suspected node was elected, to which nobody forwarded.
+#[test]
+fn a_suspected_node_is_no_successor_and_makes_the_leader_needed_if_no_follower_forwards_bookings() {
+    for (do_forward, may_fail) in [(true, 1), (false, 0)] {
+        let mut page = after(0, &[]);
+        page.cluster.forwarders.retain(|_| do_forward);
+        page.pass(15);
+        page.gateways.clear();
+
+        let suspected = (page.status().leading().expect("a leader") + 1) % 3;
+        page.hear(vec![Observation::Bookings(Experience { suspected: [suspected].into(), ..Experience::default() })]);
+        assert_eq!(page.status().may_fail(), Some(may_fail));
+        assert_eq!(page.status().can_lead(suspected), Err(Obstacle::Unusable));
     }
 }
 
