@@ -77,10 +77,10 @@ texts! {
             t("A gateway can count only on {0}.");
         suspected: Counted<1> =
             Counted {
-                one: t("{0} n’a pas pris les dernières réservations"),
-                many: t("{0} n’ont pas pris les dernières réservations"),
+                one: t("{0} échoue peut-être à des réservations"),
+                many: t("{0} échouent peut-être à des réservations"),
             },
-            Counted { one: t("{0} has failed the last bookings"), many: t("{0} have failed the last bookings") };
+            Counted { one: t("{0} may be failing bookings"), many: t("{0} may be failing bookings") };
         may_not_forward =
             "Rien n’indique que les autres nœuds relaient les réservations à un leader hors de portée des voyageurs.",
             "The other nodes might not forward bookings to a leader that travellers cannot use.";
@@ -150,7 +150,7 @@ texts! {
         row_failing = "ses requêtes échouent", "fails requests";
         row_failing_from_here = "requêtes en échec depuis ce navigateur", "requests from here fail";
         row_failing_bookings = "a échoué à des réservations", "has failed bookings";
-        row_suspected = "n’a pas pris les dernières réservations", "has failed the last bookings";
+        row_suspected = "échoue peut-être à des réservations", "may be failing bookings";
         row_failing_sign_ins = "a échoué à des authentifications", "has failed sign-ins";
         row_failing_lately = "a échoué à des requêtes", "has failed requests";
         row_failing_checks = "ses contrôles de santé échouent", "fails health checks";

@@ -136,7 +136,7 @@ mod tests {
 
         let mut suspected = node(Contact::Steady, &[]);
         suspected.is_suspected = true;
-        assert_eq!((&*words(&suspected), appearance(&suspected)), ("has failed the last bookings", NodeState::Suspect));
+        assert_eq!((&*words(&suspected), appearance(&suspected)), ("may be failing bookings", NodeState::Suspect));
     }
 
     #[test]

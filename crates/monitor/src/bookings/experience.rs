@@ -59,7 +59,7 @@ pub struct Experience {
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.
     pub once_blamed: BTreeSet<usize>,
-    /// The nodes that have failed the last bookings while gateways did not hear each other, and so may never be blamed.
+    /// The nodes that have kept failing bookings while gateways did not hear each other, and so may never be blamed.
     pub suspected: BTreeSet<usize>,
     pub needs: Needs,
     /// Some gateway is not heard at present, so bookings may succeed unseen. Only a gateway can say.

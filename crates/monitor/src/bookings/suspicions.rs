@@ -9,13 +9,14 @@ use failover::Timestamp;
 
 use super::outcomes::{Errand, Outcomes};
 use super::{ReliedOn, is_lost, seems_restarted};
+use crate::policy::{BOOKING_COUNTS_FOR, FAILING_FOR};
 use crate::streak::Streak;
 use crate::usability::Usability;
 use crate::{Attempt, NodeStatus, Status};
 
 #[derive(Debug, Default)]
 pub struct Suspicions {
-    /// The attempts that each node has failed here while gateways were parted, since it was last seen to take a booking.
+    /// The attempts that each node has failed here while gateways were parted, since it was last trusted.
     failures: BTreeMap<usize, Streak>,
     /// When any node had last taken one, as of the last review.
     served_at: Option<Timestamp>,
@@ -40,18 +41,25 @@ impl Suspicions {
     /// Returns the nodes whose failures are more than one traveller's mistakes. Pages may have gone to another gateway for a node, so
     /// the `outcomes` at all of them count in its favour.
     pub fn review(&mut self, outcomes: &Outcomes, now: Timestamp) -> BTreeSet<usize> {
-        let mut has_any_recovered = false;
-        for (node, service) in outcomes.of(Errand::Booking) {
-            if self.failures.get(&node).is_some_and(|streak| service.served_at >= streak.last()) {
-                has_any_recovered |= self.failures.remove(&node).is_some_and(|streak| streak.leaves_doubt());
-            }
-        }
+        let served_at = |node: usize| {
+            let services = outcomes.of(Errand::Booking).filter(|(other, _)| *other == node);
+            services.filter_map(|(_, service)| service.served_at).max()
+        };
 
         // Nodes that have failed only while no other took a booking may have recovered together, without each being asked.
-        if has_any_recovered {
+        let has_just_recovered = |(node, streak): (&usize, &Streak)| {
+            streak.leaves_doubt() && served_at(*node) >= streak.last() && served_at(*node) > self.served_at
+        };
+        if self.failures.iter().any(has_just_recovered) {
             self.failures.retain(|_, streak| streak.since() < self.served_at);
         }
         self.served_at = outcomes.served_at(Errand::Booking);
+
+        // A node that fails most bookings takes one now and then.
+        self.failures.retain(|node, streak| {
+            let calm_for = if streak.leaves_doubt() { BOOKING_COUNTS_FOR } else { FAILING_FOR };
+            streak.last().is_some_and(|last| served_at(*node) < Some(last) || now.since(last) < calm_for)
+        });
 
         self.failures.values_mut().for_each(|streak| streak.review(0, now));
         self.failures.iter().filter(|(_, streak)| streak.leaves_doubt()).map(|(node, _)| *node).collect()

@@ -129,6 +129,24 @@ fn a_suspicion_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
     }
 }
 
+/// Regression test: each booking that one of them took restored "One may fail" beside two nodes that failed four of five.
+#[test]
+fn a_node_that_fails_most_bookings_stays_suspected_until_it_has_failed_none_for_half_a_minute() {
+    let page = after(0, &[]);
+    for takes_one_in in [2, 5, 10] {
+        let mut ledger = Ledger::default();
+        ledger.hear(&[Account { is_outdated: true, ..Account::default() }], page.status());
+        for at in 1..100 {
+            let outcome = if at % takes_one_in == 0 || at >= 60 { Outcome::Succeeded } else { Outcome::Failed };
+            let attempts = [(0, keyed(at, outcome)), (2, keyless(at, Outcome::Succeeded))];
+            ledger.count(&attempts, page.status(), second(at));
+
+            let is_suspected = ledger.review(second(at)).suspected.contains(&0);
+            assert!(at < 10 || is_suspected == (at < 89), "one in {takes_one_in} at {at} s");
+        }
+    }
+}
+
 #[test]
 fn the_blame_for_bookings_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
     let page = after(0, &[]);
@@ -185,10 +203,10 @@ fn a_suspected_node_is_no_successor_and_makes_the_leader_needed_if_no_follower_f
 #[test]
 fn suspected_nodes_are_cleared_together_only_if_no_other_has_taken_a_booking_meanwhile() {
     let page = after(0, &[]);
-    for (sound, suspected) in [(None, vec![]), (Some(2), vec![1])] {
+    for (sound, at_once, later) in [(None, vec![], vec![]), (Some(2), vec![0, 1], vec![1])] {
         let mut ledger = suspecting(&[0, 1], sound, page.status());
         ledger.count(&[(0, keyed(21, Outcome::Succeeded))], page.status(), second(21));
-        assert_eq!(Vec::from_iter(ledger.review(second(21)).suspected), suspected);
+        assert_eq!([21, 49].map(|at| Vec::from_iter(ledger.review(second(at)).suspected)), [at_once, later]);
     }
 }
 

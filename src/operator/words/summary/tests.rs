@@ -276,11 +276,11 @@ fn the_nodes_that_a_gateway_depends_on_are_named_and_not_to_be_stopped() {
 fn nodes_that_are_suspected_of_failing_bookings_are_the_reason_to_keep_the_other() {
     let mut status = well(3);
     status.nodes[0].is_suspected = true;
-    assert_eq!(told(&status)[0], "Bookings continue. Node 0 has failed the last bookings.");
+    assert_eq!(told(&status)[0], "Bookings continue. Node 0 may be failing bookings.");
 
     (status.nodes[1].is_suspected, status.relied_on) = (true, [[2].into()].into());
     let [title, tally, explanation, _] = told(&status);
-    assert_eq!(title, "Bookings continue. Nodes 0 and 1 have failed the last bookings.");
+    assert_eq!(title, "Bookings continue. Nodes 0 and 1 may be failing bookings.");
     assert_eq!(tally, "1 of 3 nodes is healthy.");
     assert!(explanation.ends_with("Do not stop node 2."), "{explanation}");
 }
