@@ -168,8 +168,6 @@ texts! {
         was_failing_sign_ins: Template<1> = t("{0} ne parvenait pas à authentifier les utilisateurs"), t("{0} failed sign-ins");
         was_failing_checks: Template<1> = t("{0} échouait aux contrôles de santé"), t("{0} failed health checks");
         only_from_here = "une passerelle n’a rien constaté", "a gateway found nothing wrong";
-        only_bookings = "seules les réservations", "only bookings";
-        only_sign_ins = "seule l’authentification", "only sign-ins";
         only_checks = "seuls les contrôles de santé", "only health checks";
         was_unstable: Template<1> = t("{0} était instable"), t("{0} was unstable");
         was_unreachable: Template<1> = t("{0} était injoignable"), t("{0} was unreachable");

@@ -107,14 +107,14 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     let mut facts = Vec::new();
     if let Some(cause) = incident.cause.as_ref().filter(|_| incident.failing_read().is_none()) {
         let lead = chart().lead.fill([text.cause]);
-        facts.push(match incident.failing() {
-            Some(Failing::CallsFromHere) => problems().only_from_here.to_owned(),
-            Some(Failing::Bookings) => problems().only_bookings.to_owned(),
-            Some(Failing::SignIns) => problems().only_sign_ins.to_owned(),
-            Some(Failing::Checks) => problems().only_checks.to_owned(),
+        facts.extend(match incident.failing() {
+            Some(Failing::CallsFromHere) => Some(problems().only_from_here.to_owned()),
+            // The title names these. The node may have failed other requests too, if too few for a blame.
+            Some(Failing::Bookings | Failing::SignIns) => None,
+            Some(Failing::Checks) => Some(problems().only_checks.to_owned()),
             // The usual words list what a browser cannot tell apart.
-            _ if is_shared && cause == "network" => lead + record().no_connection,
-            _ => lead + &reason_of_word(cause),
+            _ if is_shared && cause == "network" => Some(lead + record().no_connection),
+            _ => Some(lead + &reason_of_word(cause)),
         });
     }
     if moved > 0 {
@@ -278,8 +278,8 @@ mod tests {
                 Incident { cause: Some("network".into()), ..open(own()) },
                 "cause: connection failed (network, CORS or TLS)",
             ),
-            (failing("only-bookings"), "only bookings"),
-            (failing("only-sign-ins"), "only sign-ins"),
+            (failing("only-bookings"), ""),
+            (failing("only-sign-ins"), ""),
             (failing("only-health-checks"), "only health checks"),
             (Incident { requests: Requests { failed: 3, ..Requests::default() }, ..shared() }, "3 requests unanswered"),
             (stop(), "none succeeded for 34 s"),
