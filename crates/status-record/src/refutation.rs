@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::Topic;
-use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness};
+use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness, widened};
 use crate::{Incident, Kind, OPEN, RESUMED_WITHIN_MS, Spans};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
@@ -79,7 +79,7 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
 
 /// Returns when any gateway knows better than one that has recorded `topic`.
 fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
-    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim)).collect();
+    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim, witnesses)).collect();
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
     all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
@@ -123,7 +123,7 @@ impl Witness {
     }
 
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
-    fn refutes(&self, topic: &Topic, claim: Claim<'_>) -> Spans {
+    fn refutes(&self, topic: &Topic, claim: Claim<'_>, witnesses: &[Self]) -> Spans {
         let Claim { missed, is_lasting, is_probed, counted_from } = claim;
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
@@ -158,7 +158,9 @@ impl Witness {
             silent.extend(self.sees_no_more_than(missed));
         }
         if *kind == Kind::Gateway {
-            silent.extend(self.reaches_no_node());
+            // Only a gateway that reaches a node records that another one does not.
+            let of_sight = witnesses.iter().flat_map(Self::reaches_node).collect::<Spans>();
+            silent.extend(self.reaches_no_node().flat_map(|time| of_sight.within(time)));
         }
         if *kind == Kind::Gateway && subject.contains(&self.origin) {
             // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
@@ -225,6 +227,12 @@ impl Witness {
             runs.all(|run| run.nodes.iter().all(|node| stop.subject.contains(node)))
         };
         self.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(misses_all).map(Incident::span)
+    }
+
+    /// Returns when it has watched without such a stop, whose ends are not exact.
+    fn reaches_node(&self) -> Spans {
+        let runs: Spans = self.runs.iter().map(|run| run.span.clone()).collect();
+        runs.without(&self.reaches_no_node().map(widened).collect())
     }
 
     /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.

@@ -314,6 +314,23 @@ fn a_gateway_with_a_stop_refutes_the_outage_of_another_unless_it_reaches_no_node
     }
 }
 
+/// Regression test: the same while all nodes were dead, when no gateway can have missed another for reaching none.
+#[test]
+fn a_gateway_that_reaches_no_node_refutes_the_outage_of_another_if_none_reaches_any() {
+    let mut accusing = of_three_nodes(page(&[(Watched, 1, NOW), (Stopped, 121, 160), (Gateway, 100, 200)], 0));
+    let mut stopped = of_three_nodes(page(&[(Watched, 1, NOW), (Stopped, 120, 161)], 0));
+    for entry in accusing.ended.iter_mut().chain(&mut stopped.ended) {
+        match entry.kind {
+            Stopped => entry.nodes = vec![0, 1, 2],
+            Gateway => entry.gateway = Some("b".into()),
+            _ => {}
+        }
+    }
+
+    let kinds = facts(&[&of_page(accusing), &of_page(stopped)]).into_iter().map(|(kind, ..)| kind);
+    assert_eq!(Vec::from_iter(kinds), [Stopped]);
+}
+
 /// Regression test: a firewall had closed a gateway's port for an hour, and the incident vanished when it was opened again.
 #[test]
 fn a_gateway_refutes_its_own_outage_only_if_it_has_missed_another_one_too() {
