@@ -120,6 +120,8 @@ pub const BOOKING_TAKES: Duration = Duration::from_millis(500);
 pub const SERVED_AGAIN_WITHIN: Duration = secs(15);
 /// For this time, a booking shows that a backend works which reports nothing.
 pub const BOOKING_COUNTS_FOR: Duration = secs(30);
+/// A node that fails most requests serves one now and then. So a failure counts for this time, even if it has served since.
+pub const FAILURE_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
 /// more than a traveller's mistakes.
 pub const FAILING_ATTEMPTS: u32 = 20;

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 
 use failover::Timestamp;
 
-use crate::policy::{BOOKING_COUNTS_FOR, FAILING_IS_FORGOTTEN_AFTER, SILENCE_SHOWS_WITHIN};
+use crate::policy::{FAILING_IS_FORGOTTEN_AFTER, FAILURE_COUNTS_FOR, SILENCE_SHOWS_WITHIN};
 use crate::reads::{Read, Step};
 
 /// What a traveller needs a node for.
@@ -71,9 +71,8 @@ impl Outcomes {
         self.here.retain(|(_, node), Service { served_at, failures }| {
             served_at.take_if(|at| now.since(*at) >= FAILING_IS_FORGOTTEN_AFTER);
             failures.take_if(|failures| {
-                // A node that fails most requests serves one now and then.
                 let has_recovered = *served_at > Some(*failures.end());
-                let count_for = if has_recovered { BOOKING_COUNTS_FOR } else { FAILING_IS_FORGOTTEN_AFTER };
+                let count_for = if has_recovered { FAILURE_COUNTS_FOR } else { FAILING_IS_FORGOTTEN_AFTER };
                 let are_explained = now.since(*failures.start()) <= SILENCE_SHOWS_WITHIN && is_lost(*node);
                 are_explained || now.since(*failures.end()) >= count_for
             });

@@ -9,7 +9,7 @@ use failover::Timestamp;
 
 use super::outcomes::{Errand, Outcomes};
 use super::{ReliedOn, is_lost, seems_restarted};
-use crate::policy::{BOOKING_COUNTS_FOR, FAILING_FOR};
+use crate::policy::{FAILING_FOR, FAILURE_COUNTS_FOR};
 use crate::streak::Streak;
 use crate::usability::Usability;
 use crate::{Attempt, NodeStatus, Status};
@@ -55,9 +55,9 @@ impl Suspicions {
         }
         self.served_at = outcomes.served_at(Errand::Booking);
 
-        // A node that fails most bookings takes one now and then.
+        // One booking that it takes does not clear a node.
         self.failures.retain(|node, streak| {
-            let calm_for = if streak.leaves_doubt() { BOOKING_COUNTS_FOR } else { FAILING_FOR };
+            let calm_for = if streak.leaves_doubt() { FAILURE_COUNTS_FOR } else { FAILING_FOR };
             streak.last().is_some_and(|last| served_at(*node) < Some(last) || now.since(last) < calm_for)
         });
 
