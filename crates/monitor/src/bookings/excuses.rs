@@ -71,11 +71,15 @@ pub fn fails_own_calls(node: usize, status: &Status) -> bool {
     fault == Some(Fault::FailingCalls(Failing::Calls))
 }
 
-/// Returns whether the process of a node has ended, so that the next one begins anew. If the restart is quick, it fails only one check.
-/// A node that merely hangs may wake up with the fault that it had.
+/// Returns whether the process of a node has ended, so that the next one begins anew. That needs evidence, because a node that hangs, or
+/// whose proxy fails, comes back with the fault that it had.
 pub fn seems_restarted(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return false };
-    (node.is_gone() && !node.hangs) || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
+    if finds_no_process(node.failure) {
+        // A quick restart fails only one check.
+        return node.is_gone() || node.contact == Contact::Doubtful;
+    }
+    node.is_gone() && node.is_named_by_peers && !node.hangs
 }
 
 /// Returns whether the node is gone, or out of the gateway's reach. The checks show when that is over.

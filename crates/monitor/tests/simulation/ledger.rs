@@ -1,7 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, HealthReport, Timestamp};
-use monitor::{Account, Attempt, Experience, Failing, Leader, Ledger, Outcome};
+use monitor::{Account, Attempt, Experience, Failing, Leader, Ledger, Outcome, PeerReport, PeerTest, Reply};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::observer::Observer;
@@ -241,28 +241,35 @@ fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_n
     }
 }
 
-/// Regression test: behind a proxy that answers 503 for a dead node, the restart that had cured it began a new incident.
+/// Regression test: behind a proxy that answers 503 for a dead node, the restart that had cured it began a new incident. And with that
+/// mended, a fault of the proxy cleared a node that had gone on running.
 #[test]
-fn a_node_whose_proxy_answers_503_has_been_restarted_unless_its_checks_have_hung_first() {
+fn a_node_whose_proxy_answers_with_an_error_has_been_restarted_if_its_peers_miss_it_and_its_checks_have_not_hung() {
     let (unavailable, page) = (FailureReason::Status(503), after(0, &[]));
     let cases = [
-        (vec![unavailable], 0),
-        (vec![FailureReason::TimedOut, unavailable], 1),
-        (vec![FailureReason::Status(504), unavailable], 1),
-        (vec![FailureReason::TimedOut, FailureReason::Network, unavailable], 0),
+        (vec![unavailable], true, 0),
+        (vec![unavailable], false, 1),
+        (vec![FailureReason::Status(500)], false, 1),
+        (vec![FailureReason::TimedOut, unavailable], true, 1),
+        (vec![FailureReason::Status(504), unavailable], true, 1),
+        (vec![FailureReason::TimedOut, FailureReason::Network, unavailable], true, 0),
     ];
-    for (course, blamed) in cases {
+    for (course, is_missed, blamed) in cases {
         let mut ledger = failing(&page, 0, 20, 2);
         assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
 
         let mut observer = Observer::settled();
-        for failure in &course {
-            observer.nodes[0].failure = Some(*failure);
-            observer.pass(10);
+        for failure in course.iter().flat_map(|failure| [*failure; 10]) {
+            observer.nodes[0].failure = Some(failure);
+            if is_missed {
+                let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
+                observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+            }
+            observer.pass(1);
         }
-        assert!(observer.monitor.status().nodes[0].is_gone());
-        ledger.count(&[], observer.monitor.status(), second(22));
-        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{course:?}");
+        assert!(observer.status().nodes[0].is_gone());
+        ledger.count(&[], observer.status(), second(22));
+        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{course:?}, {is_missed}");
     }
 }
 
