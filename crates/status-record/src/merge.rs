@@ -7,7 +7,7 @@ use std::ops::Range;
 use crate::incident::{STOPS, TOLERANCE_MS, Topic};
 use crate::refutation::unrefuted_times;
 use crate::successes::outages_seen_by_others;
-use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
+use crate::witness::{FINDS_ALL_WITHIN_MS, Witness, falls_into};
 use crate::{End, Impact, Incident, Kind, OPEN, Spans, lockout};
 
 /// A beginning was seen if a gateway had watched for this time. Two that resume together do not do so in the same millisecond.
@@ -96,8 +96,14 @@ fn name_gateway(stop: &mut Incident, common: &Spans, lockouts: &[(Range<u64>, &W
 
 /// Names the read at which a stop has turned its travellers away, if none has got as far as a booking.
 fn name_read(stop: &mut Incident, witnesses: &[Witness]) {
-    let concerned = witnesses.iter().filter(|witness| stop.gateway.as_ref().is_none_or(|own| *own == witness.origin));
-    let accounts = concerned.flat_map(|witness| witness.incidents_of(&STOPS)).filter(|one| one.overlaps(stop));
+    let is_about_it = |witness: &Witness, account: &Incident| match &stop.gateway {
+        Some(origin) => *origin == witness.origin,
+        // A gateway that was blind for longer may have failed its reads at another time.
+        None => falls_into(&account.span(), stop.span()),
+    };
+    let accounts = witnesses.iter().flat_map(|witness| {
+        witness.incidents_of(&STOPS).iter().filter(|one| one.overlaps(stop) && is_about_it(witness, one))
+    });
     let read = accounts.flat_map(Incident::much_failed_reads).map(|(read, _)| read).min();
     if let Some(read) = read.filter(|_| stop.lost_attempts() == Some(0)) {
         stop.cause = Some(read.as_str().to_owned());

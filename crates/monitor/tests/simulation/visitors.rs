@@ -163,6 +163,21 @@ fn a_stop_in_which_nobody_has_got_as_far_as_a_booking_names_the_read_that_has_fa
     assert_eq!(stops, [(Some(0), Some(Read::Seats))]);
 }
 
+/// Regression test: the reads that a blind gateway had failed long before were held against a stop in which nobody came.
+#[test]
+fn a_stop_does_not_name_the_reads_that_have_failed_at_another_time() {
+    let mut page = night_with(&BLIND);
+    for second in 0..25 {
+        visit(&mut page, second, true);
+    }
+    page.pass(20);
+    page.cluster.defects.extend([(1, Killed), (2, Killed)]);
+    page.pass(20);
+
+    let stops = page.load_history().open().filter(|one| one.kind == Kind::Stopped);
+    assert_eq!(Vec::from_iter(stops.map(|stop| (stop.gateway.clone(), stop.failing_read()))), [(None, None)]);
+}
+
 /// Returns a page whose travellers have got no seats for 40 s.
 fn shut_out() -> Page {
     let mut page = night_with(&[Some(FAILING); 3]);
