@@ -4,7 +4,7 @@
 //! address stays only if it has HTTPS, a public name and no port. `Refresh` is removed, and so is any other header that
 //! contains the address of a node. Bodies are not changed.
 
-use axum::http::header::{CONTENT_LOCATION, LINK, LOCATION, REFRESH};
+use axum::http::header::{CONTENT_LOCATION, DATE, LINK, LOCATION, REFRESH};
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use url::{Host, Position, Url};
 
@@ -35,7 +35,8 @@ impl References {
     /// Translates the headers that consist of addresses. Removes those that cannot be, and any other that names a node.
     pub fn translate(&self, headers: &mut HeaderMap, call: Call<'_>) {
         let is_concerned = |(name, value): &(&HeaderName, &HeaderValue)| {
-            [LOCATION, CONTENT_LOCATION, LINK, REFRESH].contains(name) || self.is_named_in(value)
+            // Every response has a date, whose colons would have it searched for each node.
+            [LOCATION, CONTENT_LOCATION, LINK, REFRESH].contains(name) || (*name != DATE && self.is_named_in(value))
         };
         let names: Vec<HeaderName> = headers.iter().filter(is_concerned).map(|(name, _)| name.clone()).collect();
         if names.is_empty() {
