@@ -1,7 +1,9 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, HealthReport, Timestamp};
-use monitor::{Account, Attempt, Experience, Failing, Leader, Ledger, Outcome, PeerReport, PeerTest, Reply};
+use monitor::{
+    Account, Attempt, Experience, Failing, Key, Leader, Ledger, Observation, Outcome, PeerReport, PeerTest, Reply,
+};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::observer::Observer;
@@ -270,6 +272,21 @@ fn a_node_whose_proxy_answers_with_an_error_has_been_restarted_if_its_peers_miss
         assert!(observer.status().nodes[0].is_gone());
         ledger.count(&[], observer.status(), second(22));
         assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{course:?}, {is_missed}");
+    }
+}
+
+#[test]
+fn the_problem_of_a_blamed_node_lasts_while_it_does_not_answer_unless_its_process_has_ended() {
+    for (failure, lasts) in
+        [(FailureReason::TimedOut, true), (FailureReason::Status(503), true), (FailureReason::Network, false)]
+    {
+        let mut observer = Observer::settled();
+        let blame = Experience { failing_nodes: [(1, Failing::Bookings)].into(), ..Experience::default() };
+        observer.monitor.handle([Observation::Bookings(blame)], observer.now);
+
+        observer.nodes[1].failure = Some(failure);
+        observer.pass(15);
+        assert_eq!(observer.status().problem(Key::FailingCalls(1)).is_some(), lasts, "{failure:?}");
     }
 }
 
