@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::incident::{STOPS, TOLERANCE_MS, Topic};
+use crate::incident::{TOLERANCE_MS, Topic};
 use crate::refutation::unrefuted_times;
 use crate::successes::outages_seen_by_others;
 use crate::witness::{FINDS_ALL_WITHIN_MS, Witness, falls_into};
@@ -16,7 +16,7 @@ const SEEN_AFTER_MS: u64 = 1_000;
 /// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
 pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
     let unrefuted = unrefuted_times(topic, witnesses);
-    let mut accounts: Vec<&Incident> = Vec::new();
+    let mut accounts = Vec::new();
     let mut lockouts = Vec::new();
     for witness in witnesses {
         let mut own = Vec::new();
@@ -26,7 +26,7 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
                 times = lockout::times(account, witness, witnesses, &unrefuted);
             }
             if !account.is_refuted || !times.is_empty() {
-                accounts.push(account);
+                accounts.push((witness, account));
             }
             own.extend(times);
         }
@@ -40,27 +40,30 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     let spans: Vec<_> = spans.iter().collect();
 
     let mut parts = vec![Vec::new(); spans.len()];
-    for account in accounts {
+    for (witness, account) in accounts {
         let first = spans.partition_point(|span| span.end <= account.began);
         for place in (first..spans.len()).take_while(|place| spans[*place].start < account.span().end) {
-            parts[place].push(account);
+            parts[place].push((witness, account));
         }
     }
 
-    let incidents = spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched));
-    let mut incidents: Vec<Incident> = incidents.collect();
-    for incident in incidents.iter_mut().filter(|one| has_ended_by_removal(one, witnesses)) {
-        incident.end = Some(End::Removed);
-    }
-    if topic.0 == Kind::Stopped {
-        let known: Vec<Spans> = witnesses.iter().map(|witness| known_times(witness, witnesses)).collect();
-        for stop in &mut incidents {
-            name_gateway(stop, &unrefuted, &lockouts);
-            name_read(stop, witnesses);
-            // The record that is missing may be that of the travellers' gateway.
-            let is_any_missing = known.iter().any(|times| !times.overlaps(stop.span()));
-            stop.has_uncounted_attempts |= stop.failed_attempts == 0 && is_any_missing;
+    let are_stops = topic.0 == Kind::Stopped;
+    let known: Vec<Spans> = witnesses.iter().filter(|_| are_stops).map(|one| known_times(one, witnesses)).collect();
+    let mut incidents = Vec::new();
+    for (span, part) in spans.into_iter().zip(parts) {
+        let accounts: Vec<&Incident> = part.iter().map(|(_, account)| *account).collect();
+        let Some(mut incident) = combine(span, &accounts, watched) else { continue };
+        if has_ended_by_removal(&incident, witnesses) {
+            incident.end = Some(End::Removed);
         }
+        if are_stops {
+            name_gateway(&mut incident, &unrefuted, &lockouts);
+            name_read(&mut incident, &part);
+            // The record that is missing may be that of the travellers' gateway.
+            let is_any_missing = known.iter().any(|times| !times.overlaps(incident.span()));
+            incident.has_uncounted_attempts |= incident.failed_attempts == 0 && is_any_missing;
+        }
+        incidents.push(incident);
     }
     incidents
 }
@@ -95,17 +98,17 @@ fn name_gateway(stop: &mut Incident, common: &Spans, lockouts: &[(Range<u64>, &W
 }
 
 /// Names the read at which a stop has turned its travellers away, if none has got as far as a booking.
-fn name_read(stop: &mut Incident, witnesses: &[Witness]) {
-    let is_about_it = |witness: &Witness, account: &Incident| match &stop.gateway {
+fn name_read(stop: &mut Incident, accounts: &[(&Witness, &Incident)]) {
+    if stop.lost_attempts() != Some(0) {
+        return;
+    }
+
+    let about_it = accounts.iter().filter(|(witness, account)| match &stop.gateway {
         Some(origin) => *origin == witness.origin,
         // A gateway that was blind for longer may have failed its reads at another time.
         None => falls_into(&account.span(), stop.span()),
-    };
-    let accounts = witnesses.iter().flat_map(|witness| {
-        witness.incidents_of(&STOPS).iter().filter(|one| one.overlaps(stop) && is_about_it(witness, one))
     });
-    let read = accounts.flat_map(Incident::much_failed_reads).map(|(read, _)| read).min();
-    if let Some(read) = read.filter(|_| stop.lost_attempts() == Some(0)) {
+    if let Some(read) = about_it.flat_map(|(_, account)| account.much_failed_reads()).map(|(read, _)| read).min() {
         stop.cause = Some(read.as_str().to_owned());
     }
 }
