@@ -79,7 +79,10 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
 
 /// Returns when any gateway knows better than one that has recorded `topic`.
 fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
-    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim, witnesses)).collect();
+    // Only a gateway that reaches a node records that another one does not.
+    let with_sight: Spans =
+        witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
+    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim, &with_sight)).collect();
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
     all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
@@ -122,8 +125,9 @@ impl Witness {
         of_travellers.overlaps(incident.span())
     }
 
-    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
-    fn refutes(&self, topic: &Topic, claim: Claim<'_>, witnesses: &[Self]) -> Spans {
+    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. The times
+    /// `with_sight` are those in which any gateway has reached a node.
+    fn refutes(&self, topic: &Topic, claim: Claim<'_>, with_sight: &Spans) -> Spans {
         let Claim { missed, is_lasting, is_probed, counted_from } = claim;
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
@@ -158,9 +162,7 @@ impl Witness {
             silent.extend(self.sees_no_more_than(missed));
         }
         if *kind == Kind::Gateway {
-            // Only a gateway that reaches a node records that another one does not.
-            let of_sight = witnesses.iter().flat_map(Self::reaches_node).collect::<Spans>();
-            silent.extend(self.reaches_no_node().flat_map(|time| of_sight.within(time)));
+            silent.extend(self.reaches_no_node().flat_map(|time| with_sight.within(time)));
         }
         if *kind == Kind::Gateway && subject.contains(&self.origin) {
             // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
