@@ -4,7 +4,7 @@
 //! address stays only if it has HTTPS, a public name and no port. `Refresh` is removed, and so is any other header that
 //! contains the address of a node. Bodies are not changed.
 
-use axum::http::header::{CONTENT_LOCATION, DATE, LINK, LOCATION, REFRESH};
+use axum::http::header::{CONTENT_LOCATION, LINK, LOCATION, REFRESH};
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use url::{Host, Position, Url};
 
@@ -35,8 +35,7 @@ impl References {
     /// Translates the headers that consist of addresses. Removes those that cannot be, and any other that names a node.
     pub fn translate(&self, headers: &mut HeaderMap, call: Call<'_>) {
         let is_concerned = |(name, value): &(&HeaderName, &HeaderValue)| {
-            // Every response has a date, whose colons would have it searched for each node.
-            [LOCATION, CONTENT_LOCATION, LINK, REFRESH].contains(name) || (*name != DATE && self.is_named_in(value))
+            [LOCATION, CONTENT_LOCATION, LINK, REFRESH].contains(name) || self.is_named_in(value)
         };
         let names: Vec<HeaderName> = headers.iter().filter(is_concerned).map(|(name, _)| name.clone()).collect();
         if names.is_empty() {
@@ -114,13 +113,16 @@ impl References {
 
     /// Returns whether a text contains the address of a node. A host without a port or a scheme could be any word.
     fn is_in(&self, text: &str) -> bool {
-        self.0.iter().any(|NodeAddress { authority, .. }| {
-            text.match_indices(authority.as_str()).any(|(start, found)| {
-                let goes_on =
-                    text[start + found.len()..].starts_with(|next: char| next.is_alphanumeric() || ".-".contains(next));
-                !goes_on && (authority.port().is_some() || text[..start].ends_with("//"))
-            })
-        })
+        // Every response has a date with colons, and `contains` is much quicker than a search for positions.
+        self.0.iter().map(|node| &node.authority).filter(|authority| text.contains(authority.as_str())).any(
+            |authority| {
+                text.match_indices(authority.as_str()).any(|(start, found)| {
+                    let goes_on = text[start + found.len()..]
+                        .starts_with(|next: char| next.is_alphanumeric() || ".-".contains(next));
+                    !goes_on && (authority.port().is_some() || text[..start].ends_with("//"))
+                })
+            },
+        )
     }
 }
 
@@ -184,5 +186,6 @@ mod tests {
         assert_eq!(translated("refresh", &["0; url=/login"]), [""; 0]);
         let values = ["10.0.0.11:8080", "12:00", "https://c.corp.example/app", "https://c.corp.example.org"];
         assert_eq!(translated("x-leader", &values), ["12:00", "https://c.corp.example.org"]);
+        assert_eq!(translated("date", &values), translated("x-leader", &values));
     }
 }
