@@ -1310,6 +1310,11 @@ components:
           description: >-
             For how long this node has not heard from the leader that it follows. Without it, a dead leader counts as one that
             cannot be reached if its followers report a majority for more than 5 s after its death.
+        uptimeMs:
+          $ref: "#/components/schemas/Count"
+          description: >-
+            For how long the process of this node has run. The monitor holds nothing against a node that an earlier process has
+            failed. Without it, any refused connection counts as a restart.
         forwardsWrites:
           $ref: "#/components/schemas/Flag"
           description: >-

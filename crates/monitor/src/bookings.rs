@@ -29,8 +29,8 @@ pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
 use doubt::Doubt;
 use excuses::{
-    Explanation, explanation, is_fault_of_node, is_lost, is_sent_on, is_stop, nodes_to_try, reports_quorum,
-    seems_restarted,
+    Explanation, explanation, is_fault_of_node, is_lost, is_restarted_since, is_sent_on, is_stop, nodes_to_try,
+    reports_quorum,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
 pub use experience::{Experience, UnservedVisitors};
@@ -67,6 +67,8 @@ pub struct Ledger {
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
     suspicions: Suspicions,
+    /// The nodes whose process may have ended. What is held against them rests until they say whether it has.
+    missed: Vec<usize>,
     /// The nodes whose last attempt has failed, whoever was at fault.
     failing: BTreeSet<usize>,
     repetitions: Repetitions,
@@ -282,7 +284,8 @@ impl Ledger {
             let was_taken = self.succeeded_at < Some(failed.attempt.began);
             // An attempt that was lost to an outage may end long after that.
             if failed.is_fault_of_node && failed.node != node && failed.attempt.began > self.outage_at {
-                self.suspects.entry(failed.node).or_default().contrast(failed, was_taken);
+                let suspect = self.suspects.entry(failed.node).or_insert_with(|| Suspect::new(failed.attempt.began));
+                suspect.contrast(failed, was_taken);
             }
             if was_taken {
                 self.repetitions.note_answer(failed.at);
@@ -330,6 +333,13 @@ impl Ledger {
             failing_nodes.entry(node).or_insert(Failing::SignIns);
         }
 
+        let mut suspected = self.suspicions.review(&self.outcomes, now);
+        for node in &self.missed {
+            failing_nodes.remove(node);
+            unstable_nodes.remove(node);
+            suspected.remove(node);
+        }
+
         self.review_verdicts(&were_blamed, now);
 
         self.streak.review(self.failed_everywhere, now);
@@ -356,7 +366,7 @@ impl Ledger {
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
             once_blamed: BTreeSet::new(),
-            suspected: self.suspicions.review(&self.outcomes, now),
+            suspected,
             needs: self.reliance.review(&self.outcomes, now),
             misses_gateway,
         }
@@ -404,14 +414,8 @@ impl Ledger {
             self.outage_at = now;
         }
 
-        let restarted: Vec<usize> = self.blamed().filter(|node| seems_restarted(*node, status)).collect();
-        self.verdicts
-            .extend(restarted.into_iter().map(|node| (node, Verdict { standing: Standing::Restarted, at: now })));
-
+        self.forget_earlier_processes(status, now);
         self.suspects.retain(|node, suspect| {
-            if seems_restarted(*node, status) {
-                return false;
-            }
             if suspect.is_known_to_fail() {
                 return true;
             }
@@ -423,11 +427,21 @@ impl Ledger {
         self.repetitions.review(|node| is_electing || has_other_problem(node, status), now);
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
-        self.reads.forget(|node| seems_restarted(node, status) || fails_own_calls(node, status), now);
+        self.reads.forget(|node, first| is_restarted_since(node, first, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
         self.outcomes.forget(|node| status.is_stopped() || is_lost(node, status), now);
 
         self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
+    }
+
+    fn forget_earlier_processes(&mut self, status: &Status, now: Timestamp) {
+        self.missed = status.nodes_where(|node| node.process.may_have_ended());
+        let is_over = |node: &usize, suspect: &mut Suspect| is_restarted_since(*node, suspect.since(), status);
+        for (node, suspect) in self.suspects.extract_if(.., is_over) {
+            if suspect.is_blamed() {
+                self.verdicts.insert(node, Verdict { standing: Standing::Restarted, at: now });
+            }
+        }
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
@@ -463,7 +477,11 @@ impl Ledger {
             self.failing.insert(node);
         }
         if is_fault_of_node {
-            self.suspects.entry(node).or_default().fail(attempt, self.are_gateways_parted, now);
+            self.suspects.entry(node).or_insert_with(|| Suspect::new(attempt.began)).fail(
+                attempt,
+                self.are_gateways_parted,
+                now,
+            );
             if self.are_gateways_parted {
                 self.suspicions.fail(node, attempt, now);
             }

@@ -6,13 +6,14 @@ mod copies;
 mod dispute;
 mod dropouts;
 mod lone_failures;
+mod process;
 mod serving;
 #[cfg(test)]
 mod tests;
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
-use crate::observation::{OnRecord, finds_no_process, is_silence};
+use crate::observation::{OnRecord, finds_no_process};
 use crate::policy::{AGAIN_WITHIN, ANSWERS_WITHIN, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM};
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
@@ -22,6 +23,7 @@ use dispute::Dispute;
 pub use dispute::Elsewhere;
 use dropouts::Dropouts;
 use lone_failures::{CheckFailure, LoneFailures};
+pub use process::Process;
 
 #[derive(Clone, Debug, Default)]
 pub struct Evidence {
@@ -37,8 +39,7 @@ pub struct Evidence {
     dropouts: Dropouts,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
-    /// A check has hung, and none since has shown that its process runs or has ended.
-    has_hung: bool,
+    pub process: Process,
     /// Its peers miss it, while something else answers at its address.
     is_impersonated: bool,
     /// It is down, and its address has last led to another cluster. A report from there may still be that cluster's.
@@ -90,22 +91,11 @@ impl Evidence {
             }
         }
 
-        self.has_hung = self.is_hang(facts.check.and_then(|check| check.result.err()));
         self.was_foreign = facts.is_left_by_foreign_node();
         if self.was_foreign {
             (self.report, self.served) = (None, None);
         }
         self.facts = Some(if self.was_foreign { facts.without_identity() } else { facts });
-    }
-
-    /// A proxy answers 503 for a dead node at once, and for a frozen one only when it has given up waiting.
-    fn is_hang(&self, failure: Option<FailureReason>) -> bool {
-        if failure == Some(FailureReason::Status(503)) { self.has_hung } else { is_silence(failure) }
-    }
-
-    /// Returns whether its checks fail as those of a process that has stalled, and not ended.
-    pub fn hangs(&self) -> bool {
-        self.is_hang(self.failure())
     }
 
     /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without
@@ -138,6 +128,11 @@ impl Evidence {
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
+        match &reply {
+            Reply::Report(report) => self.process.hear(report.uptime, now.saturating_sub(took)),
+            Reply::Unsupported => self.process.hear(None, now.saturating_sub(took)),
+            Reply::Failed | Reply::Silent => {}
+        }
         if self.served.is_some() && took >= SLOW_FROM {
             self.late_at = Some(now);
         }
@@ -180,7 +175,7 @@ impl Evidence {
         was_quick && took >= SILENT_FOR && !self.on_record.is_watched
     }
 
-    /// Discards what was learned before a gap, except how often it has failed, and that something else answers in its place.
+    /// Discards what was learned before a gap, except how often it has failed, its process, and that something else answers in its place.
     pub fn interrupt(&mut self, now: Timestamp) {
         let Self { facts, has_ever_served, is_impersonated, was_foreign, dropouts, errors, are_errors_shared, .. } =
             *self;
@@ -192,6 +187,7 @@ impl Evidence {
             dropouts: dropouts.interrupted(),
             errors,
             are_errors_shared,
+            process: self.process,
             valid_from: now,
             contact_since: now,
             ..Self::default()
@@ -231,6 +227,11 @@ impl Evidence {
             self.silent_since = of_failure.map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
+
+        // A quick restart fails only one check.
+        if matches!(contact, Contact::Doubtful | Contact::Lost) && finds_no_process(self.failure()) {
+            self.process.miss(now);
+        }
 
         // What answers here in its place may have misled another gateway.
         let is_claimed = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);

@@ -24,7 +24,7 @@ use crate::stop::{Judgement, Stop};
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
     Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Recorded, ReliedOn,
-    Sight, Status, UnservedVisitors,
+    Reply, Sight, Status, UnservedVisitors,
 };
 use maintenances::Maintenances;
 
@@ -143,7 +143,11 @@ impl Monitor {
                     tracks.forget_relapses();
                 }
             }
-            Observation::Asked { node, took, reply } => {
+            Observation::Asked { node, took, mut reply } => {
+                // A proxy may have asked another node.
+                if let Reply::Report(report) = &mut reply {
+                    report.uptime.take_if(|_| report.author.is_some_and(|author| author != node));
+                }
                 let any_has_served = self.evidence.iter().any(Evidence::has_ever_served);
                 if let Some(evidence) = self.evidence.get_mut(node) {
                     evidence.hear(reply, took, any_has_served, now);

@@ -151,6 +151,8 @@ pub struct PeerReport {
     pub quorum: Option<bool>,
     /// For how long it has not heard from the leader that it follows; `None` if it does not say.
     pub leader_age: Option<Duration>,
+    /// For how long its process has run; `None` if it does not say.
+    pub uptime: Option<Duration>,
     /// Whether it passes bookings on to the leader; `None` if it does not say.
     pub forwards_writes: Option<bool>,
     /// The number of nodes in the cluster, listed or not.

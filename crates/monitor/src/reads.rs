@@ -175,9 +175,11 @@ impl FailedReads {
             .retain(|(_, kind), failures| *kind != step || failures.unanswered < failures.count || failures.is_long());
     }
 
-    /// Forgets the failures of each node that `begins_anew`, and old ones, because pages may not return to a node that has failed.
-    pub fn forget(&mut self, begins_anew: impl Fn(usize) -> bool, now: Timestamp) {
-        self.0.retain(|(node, _), failures| !begins_anew(*node) && now.since(failures.last) < STABLE_AFTER);
+    /// Forgets the failures of each node that `begins_anew` after the first of them, and old ones, because pages may not return to a node that has failed.
+    pub fn forget(&mut self, begins_anew: impl Fn(usize, Timestamp) -> bool, now: Timestamp) {
+        self.0.retain(|(node, _), failures| {
+            !begins_anew(*node, failures.first) && now.since(failures.last) < STABLE_AFTER
+        });
     }
 
     /// Forgets the failures that another problem may explain, unless they were a problem before it.

@@ -18,6 +18,8 @@ pub struct View {
     pub quorum: Option<bool>,
     /// For how long its author has not heard from the leader.
     pub leader_age_ms: Option<u64>,
+    /// For how long the process of its author has run.
+    pub uptime_ms: Option<u64>,
     /// Whether its author passes writes on while it follows.
     pub forwards_writes: Option<bool>,
     /// The time between two tests.
@@ -65,6 +67,7 @@ impl View {
             leader: text(&body["leaderId"]),
             quorum: flag(&body["quorum"]),
             leader_age_ms: number(&body["leaderAgeMs"]),
+            uptime_ms: number(&body["uptimeMs"]),
             forwards_writes: flag(&body["forwardsWrites"]),
             interval_ms: number(&body["interval"]),
             peers,
@@ -104,6 +107,7 @@ impl View {
             misses_unlisted_leader,
             quorum: self.quorum,
             leader_age: self.leader_age_ms.map(Duration::from_millis),
+            uptime: self.uptime_ms.map(Duration::from_millis),
             forwards_writes: self.forwards_writes,
             size,
             strangers,

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use failover::{FailureReason, Maintenance, Timestamp};
 
+use crate::evidence::Process;
 use crate::observation::is_silence;
 use crate::policy::TRAILING_ENTRIES;
 use crate::{
@@ -106,8 +107,7 @@ pub struct NodeStatus {
     pub sole_tester: Option<usize>,
     /// Why its last health check has failed, or why it is lost.
     pub(crate) failure: Option<FailureReason>,
-    /// That failure is one of a process that has stalled, and not ended.
-    pub(crate) hangs: bool,
+    pub(crate) process: Process,
     /// It is known which member it is, and whether its peers reach that.
     pub is_named_by_peers: bool,
     /// Its peers do not reach it either.

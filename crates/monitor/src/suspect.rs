@@ -29,6 +29,8 @@ enum Witness {
 
 #[derive(Debug, Default)]
 pub struct Suspect {
+    /// When the first attempt began that is known to have failed there.
+    since: Timestamp,
     /// Its attempts without a key.
     streak: Streak,
     /// When it has failed bookings that another node has then served.
@@ -57,9 +59,17 @@ pub struct Suspect {
 }
 
 impl Suspect {
+    pub fn new(since: Timestamp) -> Self {
+        Self { since, ..Self::default() }
+    }
+
     /// Returns one that an earlier run has blamed when it ended `at` this time.
     pub fn inherited(at: Timestamp) -> Self {
-        Self { is_blamed: true, witness: Witness::EarlierRun, is_undated: true, failed_at: at, ..Self::default() }
+        Self { is_blamed: true, witness: Witness::EarlierRun, is_undated: true, failed_at: at, ..Self::new(at) }
+    }
+
+    pub fn since(&self) -> Timestamp {
+        self.since
     }
 
     /// Blames it on the word of another gateway, where it has last failed `at` this time.
@@ -216,7 +226,7 @@ impl Suspect {
     /// Clears it if it has recovered, and returns whether anything remains to be remembered. How often it has failed outlasts that.
     pub fn clear_if_recovered(&mut self, now: Timestamp) -> bool {
         if self.has_served_in_a_row(now) && !self.relapses.recurs() {
-            *self = Self { relapses: self.relapses, failed_at: self.failed_at, ..Self::default() };
+            *self = Self { relapses: self.relapses, failed_at: self.failed_at, ..Self::new(self.since) };
             return self.relapses.occurrences() > 0;
         }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
-use crate::observation::{OnRecord, finds_no_process};
+use crate::observation::OnRecord;
 use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, TESTS_ITSELF_WITHIN};
 use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
@@ -121,8 +121,8 @@ impl Tracks {
         }
 
         // A blame that outlasts the absence of its node is one problem.
-        let may_still_run = evidence.contact() == Contact::Lost && !finds_no_process(evidence.failure());
-        let failing_calls = if may_still_run && self.experience.failing_nodes.contains_key(&node) {
+        let failing_calls = if evidence.contact() == Contact::Lost && self.experience.failing_nodes.contains_key(&node)
+        {
             Finding::Unknown
         } else {
             seen(&tracks.failing_calls, failing_calls)

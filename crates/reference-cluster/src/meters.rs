@@ -38,6 +38,15 @@ pub struct Meters {
     last_leader_contact: Mutex<Option<Instant>>,
     last_raft_report: Mutex<Option<Instant>>,
     is_unheard: AtomicBool,
+    started: Start,
+}
+
+struct Start(Instant);
+
+impl Default for Start {
+    fn default() -> Self {
+        Self(Instant::now())
+    }
 }
 
 #[derive(Default)]
@@ -145,6 +154,10 @@ impl Meters {
 
     pub fn since_leader_contact(&self) -> Option<Duration> {
         lock(&self.last_leader_contact).map(|at| at.elapsed())
+    }
+
+    pub(crate) fn uptime(&self) -> Duration {
+        self.started.0.elapsed()
     }
 
     pub(crate) fn raft_has_reported(&self) {

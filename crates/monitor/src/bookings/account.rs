@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::Timestamp;
 
 use super::outcomes::Services;
-use super::{Ledger, seems_restarted};
+use super::{Ledger, is_restarted_since};
 use crate::Status;
 use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
 use crate::streak::Streak;
@@ -48,7 +48,8 @@ pub enum Standing {
     Blamed,
     /// It has served bookings again, or has not been tried for long.
     Cleared,
-    /// It seemed to be restarted. The gateway may only have lost its way to it, so one that has seen it fail goes by its own checks.
+    /// It has been restarted. Of a node that does not report its uptime, that is a guess, so a gateway that has seen it fail goes by
+    /// what it finds itself.
     Restarted,
 }
 
@@ -97,8 +98,10 @@ impl Ledger {
             for (booking, node) in &account.served {
                 self.hear_of_served(*booking, *node);
             }
-            for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !seems_restarted(**node, status)) {
-                self.adopt(*node, *verdict);
+            for (node, verdict) in &account.verdicts {
+                if !is_restarted_since(*node, verdict.at, status) {
+                    self.adopt(*node, *verdict);
+                }
             }
         }
 
@@ -115,7 +118,7 @@ impl Ledger {
 
         let suspect = self.suspects.get(&node);
         match verdict.standing {
-            Standing::Blamed => self.suspects.entry(node).or_default().blame(verdict.at),
+            Standing::Blamed => self.suspects.entry(node).or_insert_with(|| Suspect::new(verdict.at)).blame(verdict.at),
             Standing::Restarted if suspect.is_some_and(Suspect::was_seen_to_fail) => return,
             Standing::Cleared if suspect.is_some_and(|suspect| suspect.is_in_doubt(verdict.at)) => return,
             Standing::Restarted | Standing::Cleared => {

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use failover::Timestamp;
+
 use crate::observation::finds_no_process;
 use crate::{Contact, Failing, Fault, Key, NodeStatus, Outcome, Status};
 
@@ -71,20 +73,15 @@ pub fn fails_own_calls(node: usize, status: &Status) -> bool {
     fault == Some(Fault::FailingCalls(Failing::Calls))
 }
 
-/// Returns whether the process of a node has ended, so that the next one begins anew. That needs evidence, because a node that hangs, or
-/// whose proxy fails, comes back with the fault that it had.
-pub fn seems_restarted(index: usize, status: &Status) -> bool {
-    let Some(node) = status.nodes.get(index) else { return false };
-    if finds_no_process(node.failure) {
-        // A quick restart fails only one check.
-        return node.is_gone() || node.contact == Contact::Doubtful;
-    }
-    node.is_gone() && node.is_named_by_peers && !node.hangs
+/// Returns whether a node has been restarted since it failed a request `at` this time.
+pub fn is_restarted_since(node: usize, at: Timestamp, status: &Status) -> bool {
+    status.nodes.get(node).is_some_and(|node| node.process.is_newer_than(at))
 }
 
 /// Returns whether the node is gone, or out of the gateway's reach. The checks show when that is over.
 pub fn is_lost(index: usize, status: &Status) -> bool {
-    seems_restarted(index, status) || status.nodes.get(index).is_some_and(|node| node.contact == Contact::Lost)
+    let Some(node) = status.nodes.get(index) else { return false };
+    node.contact == Contact::Lost || (node.contact == Contact::Doubtful && finds_no_process(node.failure))
 }
 
 /// Returns whether what travellers meet with at a node is not held against it.

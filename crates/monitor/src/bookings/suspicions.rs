@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::Timestamp;
 
 use super::outcomes::{Errand, Outcomes};
-use super::{ReliedOn, is_lost, seems_restarted};
+use super::{ReliedOn, is_lost, is_restarted_since};
 use crate::policy::{FAILING_FOR, FAILURE_COUNTS_FOR};
 use crate::streak::Streak;
 use crate::usability::Usability;
@@ -31,7 +31,7 @@ impl Suspicions {
     pub fn excuse(&mut self, status: &Status) {
         self.failures.retain(|&node, streak| {
             if streak.leaves_doubt() {
-                !seems_restarted(node, status)
+                streak.since().is_some_and(|first| !is_restarted_since(node, first, status))
             } else {
                 !is_lost(node, status) && !status.is_stopped()
             }
@@ -74,7 +74,7 @@ impl Status {
 
     /// Returns what travellers need because of the suspected nodes: one of the others. If none is left, any may be the one that works.
     pub(crate) fn needed_beside_suspected(&self) -> ReliedOn {
-        if self.suspected().is_empty() {
+        if !self.nodes.iter().any(|node| node.is_suspected) {
             return ReliedOn::new();
         }
 

@@ -74,7 +74,7 @@ impl Monitor {
                 || (tracks.misconfigured.is_found() && pace != Pace::Calm),
             sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),
-            hangs: evidence.hangs(),
+            process: evidence.process,
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),
             is_surely_missed: diagnosis.peers.is_surely_missed(node),
             is_in_quorum: diagnosis.is_in_quorum(node).filter(|_| !evidence.is_hidden_by_limiter()),

@@ -119,13 +119,11 @@ fn suspecting(nodes: &[usize], sound: Option<usize>, status: &Status) -> Ledger 
 
 /// Regression test: after a pause of the cluster "one may fail", and stopping the only working node ended bookings.
 #[test]
-fn a_suspicion_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
-    let cases =
-        [(vec![(1, Killed), (2, Killed)], 1), (vec![(0, Frozen), (1, Frozen), (2, Frozen)], 1), (vec![(0, Killed)], 0)];
-    for (defects, suspected) in cases {
+fn a_suspicion_outlasts_a_stop_and_a_pause_of_its_node() {
+    for defects in [vec![(1, Killed), (2, Killed)], vec![(0, Frozen), (1, Frozen), (2, Frozen)]] {
         let mut ledger = suspecting(&[0], Some(2), after(0, &[]).status());
         ledger.count(&[], after(30, &defects).status(), second(21));
-        assert_eq!(ledger.review(second(21)).suspected.len(), suspected, "{defects:?}");
+        assert_eq!(ledger.review(second(21)).suspected, [0].into(), "{defects:?}");
     }
 }
 
@@ -148,20 +146,14 @@ fn a_node_that_fails_most_bookings_stays_suspected_until_it_has_failed_none_for_
 }
 
 #[test]
-fn the_blame_for_bookings_outlasts_a_stop_and_a_pause_of_its_node_but_not_a_restart() {
+fn the_blame_for_bookings_outlasts_a_stop_and_a_pause_of_its_node() {
     let page = after(0, &[]);
-    let cases = [
-        (vec![(1, Killed), (2, Killed)], vec![0]),
-        (vec![(0, Frozen), (1, Frozen), (2, Frozen)], vec![0]),
-        (vec![(0, Frozen)], vec![0]),
-        (vec![(0, Killed)], vec![]),
-    ];
-    for (defects, blamed) in cases {
+    for defects in [vec![(1, Killed), (2, Killed)], vec![(0, Frozen), (1, Frozen), (2, Frozen)], vec![(0, Frozen)]] {
         let mut ledger = failing(&page, 0, 20, 2);
         assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
 
         blamed_after(&mut ledger, &after(30, &defects), (22, 22), &[]);
-        assert_eq!(blamed_after(&mut ledger, &page, (23, 23), &[]), blamed, "{defects:?}");
+        assert_eq!(blamed_after(&mut ledger, &page, (23, 23), &[]), [0], "{defects:?}");
     }
 }
 
@@ -208,19 +200,6 @@ fn suspected_nodes_are_cleared_together_only_if_no_other_has_taken_a_booking_mea
         ledger.count(&[(0, keyed(21, Outcome::Succeeded))], page.status(), second(21));
         assert_eq!([21, 49].map(|at| Vec::from_iter(ledger.review(second(at)).suspected)), [at_once, later]);
     }
-}
-
-#[test]
-fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
-    let (well, missing) = (after(0, &[]), after(30, &[(0, Killed)]));
-    let mut ledger = Ledger::default();
-    ledger.hear(&judging(Standing::Blamed, 0), well.status());
-
-    for at in [5, 10] {
-        ledger.hear(&judging(Standing::Blamed, at), missing.status());
-        assert_eq!(blamed_after(&mut ledger, &missing, (at, at), &[]), [0; 0]);
-    }
-    assert_eq!(ledger.account().verdicts, judging(Standing::Restarted, 5)[0].verdicts);
 }
 
 /// Regression test: a gateway that heard no other kept all of them from believing in any success.

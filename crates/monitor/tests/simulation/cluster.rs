@@ -3,6 +3,8 @@
 use failover::{Duration, HealthReport, Role, Timestamp};
 use monitor::{Member, PeerReport, PeerTest};
 
+use crate::page::SECOND;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Defect {
     Killed,
@@ -119,6 +121,7 @@ pub struct Cluster {
     /// For each node: the term and the leader that it has last heard of, and the length of its log.
     heard: Vec<(u64, usize)>,
     logs: Vec<u64>,
+    uptimes: Vec<Duration>,
 }
 
 impl Cluster {
@@ -134,6 +137,7 @@ impl Cluster {
             leader: 0,
             heard: vec![(1, 0); size],
             logs: vec![0; size],
+            uptimes: vec![Duration::from_secs(3_600); size],
         }
     }
 
@@ -158,6 +162,11 @@ impl Cluster {
 
     /// Lets a second pass: elects a leader if necessary, and replicates one entry.
     pub fn advance(&mut self) {
+        for node in self.nodes() {
+            self.uptimes[node] =
+                if self.has(node, Defect::Killed) { Duration::ZERO } else { self.uptimes[node] + SECOND };
+        }
+
         // A follower behind a firewall looks dead, so nobody can know that it might win.
         let candidates = self.nodes().filter(|node| self.can_lead(*node));
         if self.leader().is_none()
@@ -304,6 +313,7 @@ impl Cluster {
             term: Some(term),
             leader: Some(leader),
             quorum: Some(self.claims_quorum(node)),
+            uptime: Some(self.uptimes[node]),
             forwards_writes: self.tells_forwarding.then(|| self.forwarders.contains(&node)),
             size: self.logs.len() + self.unlisted.len(),
             strangers: self.unlisted.iter().cloned().chain(hidden).collect(),

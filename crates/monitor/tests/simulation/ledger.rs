@@ -1,9 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, HealthReport, Timestamp};
-use monitor::{
-    Account, Attempt, Experience, Failing, Key, Leader, Ledger, Observation, Outcome, PeerReport, PeerTest, Reply,
-};
+use monitor::{Account, Attempt, Experience, Failing, Leader, Ledger, Outcome};
 
 use crate::cluster::Defect::{Frozen, Killed};
 use crate::observer::Observer;
@@ -223,71 +221,6 @@ fn one_traveller_who_keeps_trying_one_seat_raises_no_alarm_and_has_no_node_blame
     }
     assert_eq!((ledger.review(second(100)).failures, ledger.account().failed_in_a_row), (None, 6));
     assert_eq!(blamed_after(&mut ledger, &page, (100, 100), &[(0, Outcome::Succeeded)]), [0; 0]);
-}
-
-/// Regression test: the advice was followed, and the node still "failed bookings" for ten minutes.
-#[test]
-fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_not() {
-    for (failure, blamed) in
-        [(FailureReason::Network, 0), (FailureReason::Status(502), 0), (FailureReason::TimedOut, 1)]
-    {
-        let page = after(0, &[]);
-        let mut ledger = failing(&page, 0, 20, 2);
-        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
-
-        let mut observer = Observer::settled();
-        observer.nodes[0].failure = Some(failure);
-        observer.pass(1);
-        ledger.count(&[], observer.monitor.status(), second(22));
-        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{failure:?}");
-    }
-}
-
-/// Regression test: behind a proxy that answers 503 for a dead node, the restart that had cured it began a new incident. And with that
-/// mended, a fault of the proxy cleared a node that had gone on running.
-#[test]
-fn a_node_whose_proxy_answers_with_an_error_has_been_restarted_if_its_peers_miss_it_and_its_checks_have_not_hung() {
-    let (unavailable, page) = (FailureReason::Status(503), after(0, &[]));
-    let cases = [
-        (vec![unavailable], true, 0),
-        (vec![unavailable], false, 1),
-        (vec![FailureReason::Status(500)], false, 1),
-        (vec![FailureReason::TimedOut, unavailable], true, 1),
-        (vec![FailureReason::Status(504), unavailable], true, 1),
-        (vec![FailureReason::TimedOut, FailureReason::Network, unavailable], true, 0),
-    ];
-    for (course, is_missed, blamed) in cases {
-        let mut ledger = failing(&page, 0, 20, 2);
-        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
-
-        let mut observer = Observer::settled();
-        for failure in course.iter().flat_map(|failure| [*failure; 10]) {
-            observer.nodes[0].failure = Some(failure);
-            if is_missed {
-                let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
-                observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
-            }
-            observer.pass(1);
-        }
-        assert!(observer.status().nodes[0].is_gone());
-        ledger.count(&[], observer.status(), second(22));
-        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{course:?}, {is_missed}");
-    }
-}
-
-#[test]
-fn the_problem_of_a_blamed_node_lasts_while_it_does_not_answer_unless_its_process_has_ended() {
-    for (failure, lasts) in
-        [(FailureReason::TimedOut, true), (FailureReason::Status(503), true), (FailureReason::Network, false)]
-    {
-        let mut observer = Observer::settled();
-        let blame = Experience { failing_nodes: [(1, Failing::Bookings)].into(), ..Experience::default() };
-        observer.monitor.handle([Observation::Bookings(blame)], observer.now);
-
-        observer.nodes[1].failure = Some(failure);
-        observer.pass(15);
-        assert_eq!(observer.status().problem(Key::FailingCalls(1)).is_some(), lasts, "{failure:?}");
-    }
 }
 
 #[test]

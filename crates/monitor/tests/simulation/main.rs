@@ -23,6 +23,7 @@ mod page;
 mod properties;
 mod reads;
 mod reports;
+mod restarts;
 mod rules;
 mod schedule;
 mod stand_ins;

@@ -131,6 +131,7 @@ struct Report {
     #[serde(flatten)]
     view: ClusterView,
     leader_age_ms: Option<u64>,
+    uptime_ms: u64,
     forwards_writes: bool,
 }
 
@@ -138,7 +139,8 @@ async fn view(State(app): State<App>) -> Json<Report> {
     let view = app.cluster_view();
     let follows = view.leader_id.is_some_and(|leader| leader != app.id);
     let leader_age_ms = app.meters.since_leader_contact().filter(|_| follows).map(|age| age.as_millis() as u64);
-    Json(Report { view, leader_age_ms, forwards_writes: app.writes == Writes::Forward })
+    let uptime_ms = app.meters.uptime().as_millis() as u64;
+    Json(Report { view, leader_age_ms, uptime_ms, forwards_writes: app.writes == Writes::Forward })
 }
 
 impl Node {

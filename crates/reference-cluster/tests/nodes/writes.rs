@@ -166,6 +166,21 @@ async fn a_follower_says_in_its_report_when_it_has_heard_from_the_leader() {
 }
 
 #[tokio::test]
+async fn a_node_says_in_its_report_for_how_long_it_has_run() {
+    let cluster = cluster().await;
+    let user = login(&cluster, 0, "user").await;
+    let uptime_ms =
+        async || u128::from(user.get("/api/cluster/view").await.unwrap().value()["uptimeMs"].as_u64().unwrap());
+    let first_run = std::time::Instant::now();
+    cluster.restart(1).await.unwrap();
+    assert!(first_run.elapsed().as_millis() <= uptime_ms().await, "another node's restart is not its own");
+
+    let restart = std::time::Instant::now();
+    cluster.restart(0).await.unwrap();
+    assert!(uptime_ms().await <= restart.elapsed().as_millis());
+}
+
+#[tokio::test]
 async fn a_follower_in_hint_mode_says_who_leads() {
     let cluster = cluster_with(ClusterOptions { writes: Writes::Hint, ..ClusterOptions::default() }).await;
     let follower = follower(&cluster).await;

@@ -1,0 +1,193 @@
+//! What is held against a node ends with its process, and with nothing else that makes it fail its checks.
+
+use failover::{Duration, FailureReason, Timestamp};
+use monitor::{
+    Account, Attempt, Key, Ledger, Observation, Outcome, PeerReport, Read, ReadAttempt, ReadOutcome, Reply, Standing,
+    Step, Verdict,
+};
+
+use crate::observer::Observer;
+
+const LONG_AGO: Duration = Duration::from_secs(3_600);
+const FAILURES: [FailureReason; 5] = [
+    FailureReason::Network,
+    FailureReason::Status(502),
+    FailureReason::Status(503),
+    FailureReason::Status(500),
+    FailureReason::TimedOut,
+];
+
+#[derive(Clone, Copy, Debug)]
+enum Charge {
+    Bookings,
+    Seats,
+    /// It fails bookings while the gateway hears no other.
+    Suspicion,
+    /// Another gateway keeps saying that it has failed bookings.
+    Hearsay,
+}
+
+const CHARGES: [Charge; 4] = [Charge::Bookings, Charge::Seats, Charge::Suspicion, Charge::Hearsay];
+
+/// A gateway that holds something against node 1.
+struct Gateway {
+    observer: Observer,
+    ledger: Ledger,
+    accounts: Vec<Account>,
+    /// What the reports of node 1 say.
+    uptime: Option<Duration>,
+    author: usize,
+}
+
+impl Gateway {
+    fn charging(charge: Charge, uptime: Option<Duration>) -> Self {
+        let (observer, ledger) = (Observer::settled(), Ledger::default());
+        let mut gateway = Self { observer, ledger, accounts: Vec::new(), uptime, author: 1 };
+        gateway.pass(15);
+        for _ in 0..25 {
+            gateway.fail(charge);
+            gateway.pass(1);
+        }
+        assert!(gateway.distrusts(), "{charge:?}");
+        gateway
+    }
+
+    fn fail(&mut self, charge: Charge) {
+        let (status, now) = (self.observer.status(), self.observer.now);
+        let order = now.as_millis();
+        let attempt = |outcome| Attempt { booking: Some(order), caller: Some(order), order, began: now, outcome };
+        let served = (0, attempt(Outcome::Succeeded));
+        match charge {
+            Charge::Bookings => self.ledger.count(&[(1, attempt(Outcome::Failed)), served], status, now),
+            Charge::Seats => {
+                let kind = Step::Load(Read::Seats);
+                let read = ReadAttempt { kind, order, began: now, outcome: ReadOutcome::Failed, is_refresh: false };
+                self.ledger.count_read(1, read, status, now);
+            }
+            Charge::Suspicion => {
+                self.accounts = vec![Account { is_outdated: true, ..Account::default() }];
+                let unrelated = (0, Attempt { booking: None, ..served.1 });
+                self.ledger.count(&[(1, attempt(Outcome::Failed)), unrelated], status, now);
+            }
+            Charge::Hearsay => self.accounts = vec![blaming(now)],
+        }
+    }
+
+    fn pass(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            self.uptime = self.uptime.map(|uptime| uptime + Duration::from_secs(1));
+            let report =
+                PeerReport { author: Some(self.author), uptime: self.uptime, size: 3, ..PeerReport::default() };
+            self.observer.nodes[1].reply = Reply::Report(report);
+            self.observer.pass(1);
+
+            let now = self.observer.now;
+            self.ledger.count(&[], self.observer.status(), now);
+            self.ledger.hear(&self.accounts, self.observer.status());
+            self.observer.monitor.handle([Observation::Bookings(self.ledger.review(now))], now);
+        }
+    }
+
+    fn miss(&mut self, failure: FailureReason, seconds: u64) {
+        self.observer.nodes[1].failure = Some(failure);
+        self.pass(seconds);
+        self.observer.nodes[1].failure = None;
+    }
+
+    fn distrusts(&mut self) -> bool {
+        let experience = self.ledger.review(self.observer.now);
+        experience.failing_nodes.contains_key(&1) || experience.suspected.contains(&1)
+    }
+}
+
+fn blaming(at: Timestamp) -> Account {
+    Account { verdicts: [(1, Verdict { standing: Standing::Blamed, at })].into(), ..Account::default() }
+}
+
+/// Regression test: a fault of its proxy cleared a node, and stopping the one that worked was called safe.
+#[test]
+fn a_node_that_reports_the_same_process_after_an_absence_is_distrusted_as_before() {
+    for charge in CHARGES {
+        for (failure, seconds) in FAILURES.into_iter().flat_map(|failure| [(failure, 1), (failure, 20)]) {
+            let mut gateway = Gateway::charging(charge, Some(LONG_AGO));
+            gateway.miss(failure, seconds);
+            gateway.pass(1);
+            assert!(gateway.distrusts(), "{charge:?} after {seconds} s of {failure:?}");
+        }
+    }
+}
+
+/// Regression test: the restart that had cured a node began a new incident.
+#[test]
+fn a_node_that_reports_a_new_process_is_cleared_whatever_its_checks_have_shown() {
+    for charge in CHARGES {
+        for (failure, seconds) in FAILURES.into_iter().flat_map(|failure| [(failure, 0), (failure, 20)]) {
+            let mut gateway = Gateway::charging(charge, Some(LONG_AGO));
+            gateway.pass(1);
+            gateway.miss(failure, seconds);
+            gateway.uptime = Some(Duration::ZERO);
+            for _ in 0..10 {
+                gateway.pass(1);
+                assert!(!gateway.distrusts(), "{charge:?} after {seconds} s of {failure:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_gateway_tells_the_others_once_that_a_blamed_node_has_been_restarted() {
+    let mut gateway = Gateway::charging(Charge::Hearsay, Some(LONG_AGO));
+    gateway.miss(FailureReason::Network, 5);
+    assert_eq!(gateway.ledger.account().verdicts[&1].standing, Standing::Blamed, "that is not known yet");
+
+    gateway.uptime = Some(Duration::ZERO);
+    gateway.pass(1);
+    let restarted = Verdict { standing: Standing::Restarted, at: gateway.observer.now };
+    gateway.pass(5);
+    assert_eq!(gateway.ledger.account().verdicts[&1], restarted);
+}
+
+#[test]
+fn a_new_process_that_fails_too_is_distrusted_again() {
+    for charge in CHARGES {
+        let mut gateway = Gateway::charging(charge, Some(LONG_AGO));
+        gateway.uptime = Some(Duration::ZERO);
+        for _ in 0..25 {
+            gateway.pass(1);
+            gateway.fail(charge);
+        }
+        assert!(gateway.distrusts(), "{charge:?}");
+    }
+}
+
+#[test]
+fn the_uptime_of_another_node_that_answers_in_its_place_does_not_clear_it() {
+    let mut gateway = Gateway::charging(Charge::Bookings, Some(LONG_AGO));
+    (gateway.author, gateway.uptime) = (2, Some(Duration::ZERO));
+    gateway.pass(1);
+    assert!(gateway.distrusts());
+}
+
+/// Regression test: the advice was followed, and the node still "failed bookings" for ten minutes.
+#[test]
+fn a_node_that_reports_no_uptime_has_been_restarted_if_nothing_accepts_one_of_its_checks() {
+    for (failure, is_cleared) in FAILURES.into_iter().zip([true, true, false, false, false]) {
+        // It may have been replaced by an earlier version.
+        for uptime_before in [None, Some(LONG_AGO)] {
+            let mut gateway = Gateway::charging(Charge::Bookings, uptime_before);
+            gateway.miss(failure, 1);
+            gateway.uptime = None;
+            gateway.pass(1);
+            assert_eq!(!gateway.distrusts(), is_cleared, "{failure:?}, {uptime_before:?}");
+        }
+    }
+}
+
+#[test]
+fn the_problem_of_a_blamed_node_lasts_while_it_does_not_answer_unless_its_process_may_have_ended() {
+    for (failure, lasts) in FAILURES.into_iter().zip([false, false, true, true, true]) {
+        let mut gateway = Gateway::charging(Charge::Bookings, Some(LONG_AGO));
+        gateway.miss(failure, 15);
+        assert_eq!(gateway.observer.status().problem(Key::FailingCalls(1)).is_some(), lasts, "{failure:?}");
+    }
+}
