@@ -77,6 +77,8 @@ pub(crate) struct Health {
     is_suspicion_confirmed: bool,
     /// The node is suspect and has passed a probe, but needs a trial. For a failed node, `Phase::Probing` records that.
     is_half_open_suspect: bool,
+    /// See [`Self::passes_only_probes`].
+    passes_only_probes: bool,
 }
 
 impl Health {
@@ -95,6 +97,7 @@ impl Health {
             contradictions: 0,
             is_suspicion_confirmed: false,
             is_half_open_suspect: false,
+            passes_only_probes: false,
         }
     }
 
@@ -126,6 +129,12 @@ impl Health {
     /// is the most likely node to recover.
     pub fn is_half_open(&self) -> bool {
         self.is_half_open_suspect || matches!(self.phase, Phase::Probing { successes } if successes > 0)
+    }
+
+    /// Returns whether the node is not usable, although a probe since then has succeeded and no later one has failed. Unlike
+    /// being half-open, that outlasts a failed trial.
+    pub fn passes_only_probes(&self) -> bool {
+        self.passes_only_probes
     }
 
     /// Returns whether an attempt or probe that began at `started` was sent before the one that last proved the node
@@ -227,6 +236,7 @@ impl Health {
 
     /// Handles a failed probe. It confirms a suspicion, or raises one.
     pub fn probe_failed(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
+        self.passes_only_probes = false;
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             _ => self.fail(reason, cx),
@@ -241,6 +251,7 @@ impl Health {
     /// Handles a successful probe of a node that becomes usable only by serving a call. If the trial decides nothing, the
     /// next probe leads to another.
     pub fn become_half_open(&mut self, cx: &mut Context<'_>) -> NextProbe {
+        self.passes_only_probes = true;
         if self.state().is_down() {
             self.enter(Phase::Probing { successes: 1 }, cx.now);
         } else {
@@ -381,6 +392,7 @@ impl Health {
         self.is_half_open_suspect = false;
 
         let after = self.state();
+        self.passes_only_probes &= !after.usable();
         if before.usable() && !after.usable() {
             self.unusable_since = DisplayOnly(now);
         }

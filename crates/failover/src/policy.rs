@@ -55,6 +55,10 @@ pub(crate) const QUORUM_PROBE_FACTOR: u32 = 3;
 /// so a full retry budget pays for the others.
 pub(crate) const MAX_NODES_PER_ERROR: usize = 5;
 
+/// A write that has found no leader for this long is risked at a node that fails reads. Most elections are over by then, and two
+/// thirds of its deadline are left.
+pub(crate) const AVOIDED_NODE_GETS_WRITE_AFTER: Duration = Duration::from_secs(5);
+
 /// A login that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
 /// servers may count every attempt against the user.
 pub(crate) const MAX_SPARING_RETRIES: usize = 2;

@@ -26,7 +26,7 @@ pub(crate) enum Suitability {
     OutOfService,
     /// It was added to the list, and its first probe has yet to show its cluster.
     NewlyAdded,
-    /// It works, but too many of its requests fail, or its probes do.
+    /// It works, but too many of its requests fail, or its probes do. Or it has failed, and may take this write (`calls::avoided`).
     Unreliable,
     /// It works, but reported that it has no quorum: it cannot write, and what it reads may be old.
     NoQuorum,

@@ -66,6 +66,10 @@ impl Failover {
 
     /// Returns how suitable the node at `index` is for this call.
     pub(crate) fn suitability(&self, index: usize, call: &Call, now: Timestamp) -> Suitability {
+        if self.may_ask_avoided_node(index, call, now) {
+            return Suitability::Unreliable;
+        }
+
         let node = &self.nodes[index];
         let general = self.general_suitability(node, call.spec.target, now);
         if !matches!(general, Suitability::Good | Suitability::OnProbation) {

@@ -20,6 +20,14 @@ use crate::time::Timestamp;
 impl Failover {
     /// Continues a call that `node` has just answered with an error.
     pub(super) fn handle_error_response(&mut self, call: Call, node: NodeId, now: Timestamp) {
+        // The error of a node that fails other calls too is no reason to stop looking for the leader.
+        if call.leader_search.is_needed
+            && self.nodes.index_of(node).is_some_and(|index| self.is_avoided_for_calls(index))
+        {
+            self.leader_not_reached(call, node, now);
+            return;
+        }
+
         if !call.spec.read
             && let Some(index) = self.nodes.index_of(node)
         {

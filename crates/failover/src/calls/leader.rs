@@ -53,6 +53,7 @@ impl Failover {
     /// Continues a call after a healthy node said that it is not the leader. Nothing was applied, and the node is not
     /// at fault.
     pub(super) fn find_leader(&mut self, mut call: Call, from: NodeId, outcome: &Outcome, now: Timestamp) {
+        call.leader_search.is_needed = true;
         let hint = self.hinted_leader(outcome);
         self.leadership.forget_writer(from);
         self.refresh_leader_reports(from, hint, now);
@@ -122,6 +123,7 @@ impl Failover {
     /// Continues a write that a node could not forward to the leader, which has probably just failed. Once every node
     /// has been asked, the write waits for an election.
     pub(super) fn leader_not_reached(&mut self, mut call: Call, from: NodeId, now: Timestamp) {
+        call.leader_search.is_needed = true;
         let next = self.choose_node(&call, now);
         let may_wait =
             self.summary.usable > 0 && !self.operator.has_pinned_node() && !self.has_promising_attempt(&call);

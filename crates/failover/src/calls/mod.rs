@@ -26,6 +26,7 @@
 //! | `errors` | how many nodes are asked after an error response |
 //! | `shared_search` | which of several writes pays for asking them |
 //! | `leader` | writes that search for the leader |
+//! | `avoided` | writes that only a node can take which fails reads |
 //! | `election`, `node_loss` | reads that no node serves because the leader was lost |
 //! | `trial` | reads that test whether a node serves |
 //! | `connections` | calls that wait for a free connection |
@@ -35,6 +36,7 @@
 
 mod attempts;
 mod audit;
+mod avoided;
 mod budget;
 mod choice;
 mod connections;
@@ -123,6 +125,8 @@ struct Retries {
 /// A call's search for the leader.
 #[derive(Debug, Default, Hash)]
 struct LeaderSearch {
+    /// A node has denied being the leader, or could not reach it.
+    is_needed: bool,
     /// How often the call was sent on to a node that another node named as the leader.
     hops: u32,
     /// Every node has denied being the leader, so each further attempt is preceded by a backoff.

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod avoided_nodes;
 mod backends;
 mod controls;
 mod determinism;

@@ -1,8 +1,7 @@
 //! The recheck: when the last usable node fails, no call fails before every node has been checked once more.
 
 use failover::{
-    Answer, CallFailure, CallId, CallSpec, ClusterMode, Completion, Duration, Event, HealthReport, NodeState, Replay,
-    Role,
+    Answer, CallFailure, CallSpec, ClusterMode, Completion, Duration, Event, HealthReport, NodeState, Replay, Role,
 };
 
 use crate::world::{Behaviour, World, answered, failure, report, urls};
@@ -220,17 +219,6 @@ fn a_call_that_the_last_usable_node_asks_for_patience_goes_to_one_that_came_back
     }
 }
 
-/// Lets time pass with a driver that sends the trial reads which the core asks for.
-fn advance_with_trials(world: &mut World, ms: u64) {
-    for _ in 0..ms / 50 {
-        if let Some(node) = world.core.next_trial(world.now) {
-            let call = CallId(u64::MAX - world.seen.len() as u64);
-            world.command(|core, now| core.submit_trial(call, CallSpec::READ, node, now));
-        }
-        world.advance(50);
-    }
-}
-
 /// Regression test: behind a congested line, bookings went for minutes to the one quick node, which was cut off.
 #[test]
 fn a_booking_goes_to_nodes_that_are_too_slow_for_their_checks_if_the_quick_one_has_no_quorum() {
@@ -250,11 +238,11 @@ fn a_booking_goes_to_nodes_that_are_too_slow_for_their_checks_if_the_quick_one_h
                 Some(HealthReport { quorum: Some(false), leader_id: None, ..report(2, Role::Candidate, 1, 0) });
             for _ in 0..=seed / 2 {
                 world.later(CallSpec::READ);
-                advance_with_trials(&mut world, 3_000);
+                world.advance_with_trials(3_000);
             }
 
             let call = world.submit(CallSpec::write(replay));
-            advance_with_trials(&mut world, 16_000);
+            world.advance_with_trials(16_000);
             let path = world.path(call);
             let is_booked = answered(&world.done[&call]) && path.iter().any(|node| *node != 2);
             assert!(is_booked, "{cut_off:?}, {replay:?}, seed {seed}: {path:?}");

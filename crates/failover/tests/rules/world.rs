@@ -40,6 +40,8 @@ pub enum Behaviour {
     OnlyReadsAnswered,
     /// Reads and health checks are answered, and writes with this.
     WritesAreAnswered(Answer),
+    /// Writes are answered, and the rest is treated like this.
+    OnlyWritesAnswered(Box<Behaviour>),
     /// Health checks are answered, but requests are not.
     OnlyHealthAnswers,
     /// Health checks succeed, but requests are answered with 500.
@@ -208,6 +210,17 @@ impl World {
         self.now = end;
     }
 
+    /// Lets time pass with a driver that sends the trial reads which the core asks for.
+    pub fn advance_with_trials(&mut self, ms: u64) {
+        for _ in 0..ms / 50 {
+            if let Some(node) = self.core.next_trial(self.now) {
+                let call = CallId(u64::MAX - self.seen.len() as u64);
+                self.command(|core, now| core.submit_trial(call, CallSpec::READ, node, now));
+            }
+            self.advance(50);
+        }
+    }
+
     /// Keeps the page's thread busy for `ms` milliseconds: answers arrive meanwhile, but an overdue timer is handled
     /// before them.
     pub fn be_busy(&mut self, ms: u64) {
@@ -366,8 +379,13 @@ impl World {
         self.open.insert(attempt, (node, probe));
         let ok = Reply::Answer(Answer { status: 200, ..Answer::default() });
         let report = self.reports[node].clone();
-        match self.nodes[node].clone() {
+        let behaviour = match &self.nodes[node] {
+            Behaviour::OnlyWritesAnswered(rest) if !write => rest,
+            behaviour => behaviour,
+        };
+        match behaviour.clone() {
             Behaviour::Answers { after_ms } => self.schedule(after_ms, attempt, probe, ok, report),
+            Behaviour::OnlyWritesAnswered(_) => self.schedule(20, attempt, probe, ok, report),
             Behaviour::Unsendable => {
                 self.schedule(0, attempt, probe, Reply::Unsendable(failover::Unsendable::Request), None);
             }

@@ -1,0 +1,116 @@
+//! Writes that only a node can take which is avoided because it fails reads.
+
+use failover::{Answer, CallId, CallResult, CallSpec, Completion, Duration, Policy, Replay, Role};
+
+use crate::world::{Behaviour, World, report, urls, writes_get};
+
+fn denies(leader: Option<usize>) -> Behaviour {
+    let leader_url = leader.map(|node| format!("http://node-{node}").into());
+    Behaviour::WritesAreAnswered(Answer { status: 503, not_leader: true, leader_url, ..Answer::default() })
+}
+
+fn fails_reads(how: Behaviour) -> Behaviour {
+    Behaviour::OnlyWritesAnswered(Box::new(how))
+}
+
+/// Returns nodes that behave like this, after the page has read from each. If they `name_leader`, their reports say that node 0 leads.
+fn after_reads(nodes: Vec<Behaviour>, name_leader: bool, seed: u64) -> World {
+    let mut world = World::before_the_first_check(&urls(nodes.len()), seed, Policy::default());
+    for (node, said) in world.reports.iter_mut().enumerate().filter(|_| name_leader) {
+        *said = Some(report(node as u64, if node == 0 { Role::Leader } else { Role::Follower }, 1, 0));
+    }
+    world.round();
+    world.core.offer_trials(true);
+    world.nodes = nodes;
+
+    for node in 0..world.nodes.len() {
+        world.command(|core, now| core.switch_to_node(node, now)).expect("a node");
+        for _ in 0..3 {
+            world.later(CallSpec::READ);
+        }
+        world.advance_with_trials(100);
+    }
+    world.advance_with_trials(12_000 + seed * 700);
+    world
+}
+
+fn finish(world: &mut World, call: CallId) -> Completion {
+    while !world.done.contains_key(&call) {
+        world.advance_with_trials(50);
+    }
+    world.done[&call].clone()
+}
+
+fn write(world: &mut World, replay: Replay) -> Completion {
+    let call = world.submit(CallSpec::write(replay));
+    finish(world, call)
+}
+
+fn is_taken_by(node: usize, write: &Completion) -> bool {
+    let CallResult::Answered { attempt } = write.result else { return false };
+    let step = write.trace.iter().find(|step| step.attempt == attempt);
+    step.is_some_and(|step| *step.node == format!("http://node-{node}") && step.reason.is_none())
+}
+
+/// Regression test: the leader failed only seats, and all 22 attempts of each booking went to a follower.
+#[test]
+fn a_leader_that_fails_reads_gets_the_writes_that_no_other_node_takes() {
+    let ways = [Behaviour::OnlyHealthIsWell, Behaviour::OnlyHealthAnswers, Behaviour::ReadsTake { after_ms: 60_000 }];
+    for (how, seed) in ways.iter().flat_map(|how| (0..5).map(move |seed| (how, seed))) {
+        for (replay, is_named) in [Replay::Keyed, Replay::Once].into_iter().flat_map(|one| [(one, true), (one, false)])
+        {
+            let follower = denies(is_named.then_some(0));
+            let mut world = after_reads(vec![fails_reads(how.clone()), follower.clone(), follower], is_named, seed);
+            assert!(!world.state(0).usable(), "{how:?}");
+
+            for number in 0..3 {
+                let write = write(&mut world, replay);
+                let context = format!("{how:?}, {replay:?}, {is_named}, seed {seed}, write {number}: {write:?}");
+                assert!(is_taken_by(0, &write), "{context}");
+                assert!(write.waited < Duration::from_secs(5) || (!is_named && number == 0), "{context}");
+                world.advance_with_trials(2_000);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_keyed_write_that_the_usable_nodes_fail_goes_to_one_that_fails_only_reads() {
+    for (status, seed) in [500, 502, 503].into_iter().flat_map(|status| (0..5).map(move |seed| (status, seed))) {
+        let nodes = vec![writes_get(status), writes_get(status), fails_reads(Behaviour::OnlyHealthIsWell)];
+        let mut world = after_reads(nodes, true, seed);
+        assert!(!world.state(2).usable());
+
+        let write = write(&mut world, Replay::Keyed);
+        assert!(is_taken_by(2, &write), "{status}, seed {seed}: {write:?}");
+    }
+}
+
+#[test]
+fn followers_that_fail_all_requests_keep_no_write_from_the_winner_of_an_election() {
+    let ways = [Behaviour::OnlyHealthIsWell, Behaviour::OnlyHealthAnswers, Behaviour::ReadsTake { after_ms: 60_000 }];
+    for (how, seed) in ways.iter().flat_map(|how| (0..5).map(move |seed| (how, seed))) {
+        for replay in [Replay::Keyed, Replay::Once] {
+            let nodes = vec![denies(None), denies(None), denies(None), how.clone(), how.clone()];
+            let mut world = after_reads(nodes, false, seed);
+
+            let call = world.submit(CallSpec::write(replay));
+            world.advance_with_trials(3_000);
+            world.revive(1);
+            let write = finish(&mut world, call);
+            assert!(is_taken_by(1, &write), "{how:?}, {replay:?}, seed {seed}: {write:?}");
+        }
+    }
+}
+
+#[test]
+fn an_avoided_node_gets_no_write_that_another_takes_nor_one_that_it_has_failed() {
+    let nodes = vec![Behaviour::OnlyHealthIsWell, denies(Some(0)), denies(Some(0))];
+    let mut world = after_reads(nodes, true, 1);
+    write(&mut world, Replay::Keyed);
+    assert_eq!(world.last_path().iter().filter(|node| **node == 0).count(), 1);
+
+    (1..3).for_each(|node| world.revive(node));
+    write(&mut world, Replay::Keyed);
+    assert_ne!(world.last_path(), [0]);
+}
