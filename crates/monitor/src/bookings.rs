@@ -17,6 +17,7 @@ mod stand_ins;
 mod suspicions;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use failover::Timestamp;
 
@@ -169,8 +170,8 @@ impl Ledger {
         // An older backend may answer a route that it lacks with 500.
         let is_telling = reports_quorum(node, status);
         match read.outcome {
-            ReadOutcome::Served | ReadOutcome::Abandoned { was_served: true } => self.reads.serve(node, read.kind, now),
-            ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind, now),
+            ReadOutcome::Served | ReadOutcome::Abandoned { was_served: true } => self.reads.serve(node, read.kind),
+            ReadOutcome::ServedLate => self.reads.serve_late(node, read.kind),
             ReadOutcome::Failed | ReadOutcome::Unanswered if is_telling => self.reads.fail(node, read, now),
             _ => {}
         }
@@ -361,7 +362,7 @@ impl Ledger {
                 by_nodes: is_in_doubt && failures.is_none(),
                 by_gateway: self.is_turning_away && self.serves_nobody(now),
             },
-            serving_since: failing_nodes.keys().filter_map(|node| Some((*node, self.serves_since(*node)?))).collect(),
+            failing_times: failing_nodes.keys().filter_map(|node| Some((*node, self.failing_time(*node)?))).collect(),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),
             unstable_nodes,
@@ -387,11 +388,10 @@ impl Ledger {
         served_at.is_none_or(|at| now.since(at) >= SERVED_AGAIN_WITHIN)
     }
 
-    /// Returns since when a node has served every kind of request that it is blamed for.
-    fn serves_since(&self, node: usize) -> Option<Timestamp> {
-        let of_bookings = self.suspects.get(&node).filter(|suspect| suspect.is_blamed()).map(Suspect::serves_since);
-        let all: Option<Vec<Timestamp>> = self.reads.recoveries(node).chain(of_bookings).collect();
-        all?.into_iter().max()
+    /// Returns the time from the first to the last failure that a node is blamed for.
+    fn failing_time(&self, node: usize) -> Option<RangeInclusive<Timestamp>> {
+        let all = self.reads.failures(node).chain(self.suspects.get(&node).and_then(Suspect::failures));
+        all.reduce(|one, other| *one.start().min(other.start())..=*one.end().max(other.end()))
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {

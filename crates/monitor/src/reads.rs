@@ -1,7 +1,7 @@
 //! The requests that precede a booking. A traveller who cannot sign in or load the seats makes no attempt to book that could fail.
 
 use std::collections::BTreeMap;
-use std::ops::{Index, IndexMut};
+use std::ops::{Index, IndexMut, RangeInclusive};
 
 use failover::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -121,9 +121,8 @@ pub struct FailedReads(BTreeMap<(usize, Step), Excess>);
 struct Excess {
     count: u32,
     unanswered: u32,
-    /// How many it has served since the last of them, and when the first of those.
+    /// How many it has served since the last of them.
     served: u32,
-    served_since: Option<Timestamp>,
     first: Timestamp,
     last: Timestamp,
     /// The order of all of them, while they may be one traveller's mistake.
@@ -134,13 +133,12 @@ impl FailedReads {
     pub fn fail(&mut self, node: usize, read: ReadAttempt, now: Timestamp) {
         // A backend may answer a wrong password with an error, or late on purpose.
         let sole_order = (read.kind == Step::SignIn).then_some(read.order);
-        let new = Excess { count: 0, unanswered: 0, served: 0, served_since: None, first: now, last: now, sole_order };
+        let new = Excess { count: 0, unanswered: 0, served: 0, first: now, last: now, sole_order };
         let failures = self.0.entry((node, read.kind)).or_insert(new);
         failures.sole_order.take_if(|order| *order != read.order);
         failures.count = failures.count.saturating_add(1);
         failures.unanswered = failures.unanswered.saturating_add(u32::from(read.outcome == ReadOutcome::Unanswered));
         failures.served = 0;
-        failures.served_since = None;
         failures.last = now;
     }
 
@@ -148,16 +146,15 @@ impl FailedReads {
     pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
         let first = last.saturating_sub(FAILING_FOR);
         let count = FAILING_ATTEMPTS;
-        let failures = Excess { count, unanswered: 0, served: 0, served_since: None, first, last, sole_order: None };
+        let failures = Excess { count, unanswered: 0, served: 0, first, last, sole_order: None };
         self.0.insert((node, step), failures);
     }
 
     /// A node that fails most reads serves one now and then, so each makes up for only one failure. Once the failures are a
     /// problem, trust has to be earned back.
-    pub fn serve(&mut self, node: usize, step: Step, now: Timestamp) {
+    pub fn serve(&mut self, node: usize, step: Step) {
         let Some(failures) = self.0.get_mut(&(node, step)) else { return };
         failures.served += 1;
-        failures.served_since.get_or_insert(now);
         if !failures.is_long() {
             failures.count -= 1;
             failures.unanswered = failures.unanswered.saturating_sub(1);
@@ -169,8 +166,8 @@ impl FailedReads {
     }
 
     /// The other nodes may be no slower than this one, and only have been left sooner. What is a problem already stays one.
-    pub fn serve_late(&mut self, node: usize, step: Step, now: Timestamp) {
-        self.serve(node, step, now);
+    pub fn serve_late(&mut self, node: usize, step: Step) {
+        self.serve(node, step);
         self.0
             .retain(|(_, kind), failures| *kind != step || failures.unanswered < failures.count || failures.is_long());
     }
@@ -193,10 +190,10 @@ impl FailedReads {
         long.map(|((node, _), _)| *node)
     }
 
-    /// Returns for each kind of read that is a problem at a node since when it has served that again.
-    pub fn recoveries(&self, node: usize) -> impl Iterator<Item = Option<Timestamp>> {
+    /// Returns for each kind of read that is a problem at a node the time from its first to its last failure.
+    pub fn failures(&self, node: usize) -> impl Iterator<Item = RangeInclusive<Timestamp>> {
         let long = self.0.iter().filter(move |((failing, _), failures)| *failing == node && failures.is_long());
-        long.map(|(_, failures)| failures.served_since)
+        long.map(|(_, failures)| failures.first..=failures.last)
     }
 }
 

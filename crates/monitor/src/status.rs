@@ -1,6 +1,7 @@
 //! The condition of the cluster.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use failover::{FailureReason, Maintenance, Timestamp};
 
@@ -97,8 +98,8 @@ pub struct NodeStatus {
     pub is_blamed_here: bool,
     /// See [`crate::Experience::suspected`].
     pub is_suspected: bool,
-    /// See [`crate::Experience::serving_since`].
-    pub serves_since: Option<Timestamp>,
+    /// See [`crate::Experience::failing_times`].
+    pub failing_time: Option<RangeInclusive<Timestamp>>,
     /// One of its problems has returned within the last minute. It need not be unstable yet.
     pub has_relapsed: bool,
     /// Only a health check can bring what the monitor has to know about it.

@@ -1,6 +1,7 @@
 //! When a node is blamed for failed bookings, and when it is trusted again.
 
 use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 
 use failover::Timestamp;
 
@@ -42,6 +43,8 @@ pub struct Suspect {
     /// How many it has served since, and when the first of them.
     served: u32,
     served_since: Timestamp,
+    /// The first failure that is held against it since it last served enough of them in a row.
+    failing_since: Option<Timestamp>,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     /// When it last failed an attempt for which a contrast could not be had. That delays its clearing here, but is no news for others.
@@ -81,6 +84,7 @@ impl Suspect {
 
     fn note_failure(&mut self, witness: Witness, at: Timestamp) {
         self.failed_at = if self.is_undated { at } else { self.failed_at.max(at) };
+        self.failing_since.get_or_insert(at);
         self.is_undated = false;
         self.witness = self.witness.max(witness);
     }
@@ -109,9 +113,9 @@ impl Suspect {
         self.is_blamed
     }
 
-    /// Returns since when it has served bookings without failing one.
-    pub fn serves_since(&self) -> Option<Timestamp> {
-        (self.served > 0).then(|| self.served_since.max(self.doubted_at))
+    /// Returns the time from the first to the last failure that it is blamed for.
+    pub fn failures(&self) -> Option<RangeInclusive<Timestamp>> {
+        self.is_blamed.then(|| self.failing_since.unwrap_or(self.failed_at)..=self.failed_at)
     }
 
     /// Returns since when it has failed again and again.
@@ -197,6 +201,7 @@ impl Suspect {
         self.streak.review(0, now);
         let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
+            self.failing_since = self.failing_since.or(self.streak.since());
             self.note_failure(Witness::Own, self.tried_at);
             self.served = 0;
         }
@@ -204,7 +209,9 @@ impl Suspect {
         let last = self.last_contrast();
         let fails_what_others_serve = self.contrasts.len() >= TELLING_ATTEMPTS as usize
             && self.contrasts.iter().any(|at| last.since(*at) >= FAILING_FOR);
-        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && !self.has_served_in_a_row(now);
+        let has_recovered = self.has_served_in_a_row(now);
+        self.failing_since.take_if(|_| has_recovered);
+        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && !has_recovered;
         self.relapses.review(now);
         if is_blamed && !self.is_blamed {
             self.relapses.begin(now, now);

@@ -131,6 +131,9 @@ pub struct Entry {
     /// Of a cut: its link had not just passed a test, so it may have begun earlier. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub untested: bool,
+    /// See [`Incident::failed_for_ms`]. Earlier versions do not say.
+    #[serde(default, rename = "failedForMs", skip_serializing_if = "Option::is_none")]
+    pub failed_for_ms: Option<u64>,
     /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<Agreement>,
@@ -157,6 +160,7 @@ impl Entry {
             refuted: incident.is_refuted,
             probed: incident.is_probed,
             untested: incident.kind == Kind::LinkCut && incident.is_beginning_unseen,
+            failed_for_ms: incident.failed_for_ms,
             clock: incident.clock,
         }
     }
@@ -172,6 +176,7 @@ impl Entry {
             is_refuted: self.refuted,
             is_probed: self.probed,
             is_beginning_unseen: self.untested,
+            failed_for_ms: self.failed_for_ms,
             failed_attempts: self.failed,
             impact: Impact::of(self.booked),
             timeline: self.timeline.clone(),

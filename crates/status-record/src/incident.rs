@@ -160,6 +160,9 @@ pub struct Incident {
     /// Of a node that fails calls or is cut off: that rests on the observer's own requests, or on the word of another gateway. So its
     /// way to the node may be at fault, or it may have missed the end. Of a maintenance: it is in the gateway's own `config.json`.
     pub is_probed: bool,
+    /// Of a node that has failed travellers: how long after its beginning it has last done so, and 0 if that was before. It stays open
+    /// until the node is trusted again.
+    pub failed_for_ms: Option<u64>,
     /// Of a time of watching: how the gateway's clock compared with the others.
     pub clock: Option<Agreement>,
 

@@ -52,6 +52,7 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
     let mut incidents = Vec::new();
     for (span, part) in spans.into_iter().zip(parts) {
         let accounts: Vec<&Incident> = part.iter().map(|(_, account)| *account).collect();
+        let Some(span) = until_last_failure(span, &accounts) else { continue };
         let Some(mut incident) = combine(span, &accounts, watched) else { continue };
         if has_ended_by_removal(&incident, witnesses) {
             incident.end = Some(End::Removed);
@@ -66,6 +67,22 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
         incidents.push(incident);
     }
     incidents
+}
+
+/// Returns the part of a `span` in which a node is known to have failed. Pages avoid one that fails travellers, so it may have been
+/// repaired at any time between its last failure and the end of its blame. Other spans stay as they are.
+fn until_last_failure(span: Range<u64>, accounts: &[&Incident]) -> Option<Range<u64>> {
+    if span.end == OPEN || accounts.iter().all(|one| one.failed_for_ms.is_none()) || may_go_on(span.end, accounts) {
+        return Some(span);
+    }
+
+    let last_failure = |account: &&Incident| match account.failed_for_ms {
+        Some(0) => None,
+        Some(ms) => Some(account.began.saturating_add(ms)),
+        None => Some(account.span().end),
+    };
+    let end = accounts.iter().filter_map(last_failure).max()?.min(span.end);
+    (span.start < end).then_some(span.start..end)
 }
 
 /// Returns whether the site has gone on without a node of an incident at its end. Its problem may last.
@@ -143,6 +160,8 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let watched_again = last_gap.as_ref().map(|gap| gap.end);
     let unseen_end = last_gap.filter(|gap| Some(gap.end) == ended);
     let is_found_late = accounts.iter().min_by_key(|one| one.began).is_some_and(|first| first.is_beginning_unseen);
+    // Only travellers' requests show such a fault, and there may have been none for long.
+    let is_found_late = is_found_late || accounts.iter().any(|one| one.failed_for_ms.is_some());
     Some(Incident {
         subject: subject(best, accounts),
         began: span.start,
@@ -159,6 +178,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         cause: cause(best, accounts, &current),
         is_refuted: false,
         is_probed: current.iter().all(|one| one.is_probed),
+        failed_for_ms: None,
         timeline: None,
         reads: None,
         booked_after_ms: None,

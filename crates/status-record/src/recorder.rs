@@ -4,6 +4,7 @@
 //! blind for a while therefore ends nothing.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use failover::Timestamp;
 use monitor::{
@@ -89,6 +90,8 @@ pub struct Recorder {
     recent_reads: ByRead<Recent>,
     /// Since when bookings cannot be confirmed, although nodes answer.
     unconfirmed_since: Option<Timestamp>,
+    /// When the last incident of each node that has failed calls has ended. The next one may rest on the same failures.
+    calls_failed_until: BTreeMap<Vec<String>, u64>,
 }
 
 #[derive(Debug, Default)]
@@ -96,8 +99,7 @@ struct Open {
     incident: Incident,
     /// When it ceased to be found. It may still come back.
     cleared: Option<u64>,
-    /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers. Of a node that has
-    /// failed travellers: when it began to serve them again, before it was trusted.
+    /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers.
     resumed: Option<u64>,
     /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
@@ -113,8 +115,8 @@ struct Open {
 struct Found {
     incident: Incident,
     cleared: Option<u64>,
-    /// See [`NodeStatus::serves_since`].
-    serves_since: Option<u64>,
+    /// Of a node that fails only travellers: when it has last done so.
+    failed_at: Option<u64>,
     may_begin: bool,
 }
 
@@ -143,6 +145,7 @@ impl Recorder {
     pub fn correct(&mut self, by_ms: i64) {
         self.began_ms = self.began_ms.saturating_add_signed(by_ms);
         self.recent.correct(by_ms);
+        self.calls_failed_until.values_mut().for_each(|at| *at = at.saturating_add_signed(by_ms));
         for read in Read::ALL {
             self.recent_reads[read].correct(by_ms);
         }
@@ -204,11 +207,14 @@ impl Recorder {
             let timeline = (kind.has_timeline() && moment.attempts.is_some()).then(|| self.recent.timeline(began));
             let reads = (kind.has_timeline() && moment.reads.is_some())
                 .then(|| ByRead::from_fn(|read| self.recent_reads[read].timeline(began)));
-            let incident = Incident { failed_attempts, timeline, reads, ..new.incident };
+            let failed_for_ms = new.failed_at.map(|at| at.saturating_sub(began));
+            let incident = Incident { failed_attempts, failed_for_ms, timeline, reads, ..new.incident };
             changed.push(incident.clone());
             self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true, ..Open::default() });
         }
 
+        let of_calls = ended.iter().filter(|one| one.kind == Kind::FailingCalls);
+        self.calls_failed_until.extend(of_calls.map(|one| (one.subject.clone(), one.span().end)));
         ended.append(&mut changed);
         ended
     }
@@ -217,14 +223,17 @@ impl Recorder {
     fn find(&self, moment: &Moment<'_>) -> BTreeMap<Topic, Found> {
         let mut all = BTreeMap::new();
         for problem in moment.status.problems.iter().filter(|problem| moment.status.is_observed(problem)) {
-            let serves_since = match problem.key {
-                Key::FailingCalls(node) => moment.status.nodes[node].serves_since,
-                _ => None,
-            };
+            let mut incident = self.incident_of(problem, moment);
+            let failing_time = time_of_failing_travellers(problem, moment.status);
+            if let Some(time) = failing_time {
+                let earliest = self.calls_failed_until.get(&incident.subject).copied().unwrap_or(self.began_ms);
+                incident.began = incident.began.min(moment.ms(*time.start()).max(earliest));
+            }
+
             let found = Found {
-                incident: self.incident_of(problem, moment),
+                incident,
                 cleared: problem.clearing_since.map(|at| moment.ms(at)),
-                serves_since: serves_since.map(|at| moment.ms(at)),
+                failed_at: failing_time.map(|time| moment.ms(*time.end())),
                 may_begin: problem.is_confirmed && !(moment.is_simulated)(problem),
             };
             all.insert(found.incident.topic(), found);
@@ -234,7 +243,7 @@ impl Recorder {
             if incident.began < self.began_ms + FIRST_LOOK_MS {
                 incident.began = self.began_ms;
             }
-            all.insert(incident.topic(), Found { incident, cleared: None, serves_since: None, may_begin: true });
+            all.insert(incident.topic(), Found { incident, cleared: None, failed_at: None, may_begin: true });
         }
         all
     }
@@ -351,6 +360,16 @@ impl Recorder {
     }
 }
 
+/// Returns when a node has failed travellers, if that alone is its `problem`.
+fn time_of_failing_travellers<'a>(problem: &Problem, status: &'a Status) -> Option<&'a RangeInclusive<Timestamp>> {
+    let Key::FailingCalls(node) = problem.key else { return None };
+    let is_of_travellers = matches!(
+        problem.recorded_as,
+        Fault::FailingCalls(Failing::Bookings | Failing::CallsOfGateway | Failing::SignIns)
+    );
+    status.nodes[node].failing_time.as_ref().filter(|_| is_of_travellers)
+}
+
 impl Open {
     fn note_attempts(&mut self, moment: &Moment<'_>) {
         let Incident { kind, began, failed_attempts, timeline, reads, .. } = &mut self.incident;
@@ -424,9 +443,9 @@ impl Open {
         }
 
         if known.kind == Kind::FailingCalls && found.cleared.is_none() {
-            // Its service does not make up for what the observer's own requests or another gateway still find.
-            let earliest = if new.is_probed { Some(moment.now_ms) } else { self.resumed };
-            self.resumed = found.serves_since.map(|at| at.max(earliest.unwrap_or(at)));
+            // Without such a time, it has failed the observer's own requests until now.
+            let so_far = known.failed_for_ms.unwrap_or(known.lasted_ms(moment.now_ms));
+            known.failed_for_ms = found.failed_at.map(|at| at.saturating_sub(known.began).max(so_far));
         }
 
         let is_in_spite_of = known.kind.is_listed() && known.kind != Kind::FailingBookings && found.cleared.is_none();

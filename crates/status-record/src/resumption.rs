@@ -67,7 +67,16 @@ pub fn resume_recorder(open: &[Entry], keys: &[String], began_ms: u64) -> Record
         let (cause, is_refuted, is_probed) = (entry.cause.clone(), entry.refuted, entry.probed);
         let timeline = entry.kind.has_timeline().then(Timeline::default);
         let reads = entry.kind.has_timeline().then(ByRead::default);
-        Some(Incident { cause, is_refuted, is_probed, timeline, reads, ..Incident::new(entry.kind, subject, began_ms) })
+        let failed_for_ms = entry.failed_for_ms.and(Some(0));
+        Some(Incident {
+            cause,
+            is_refuted,
+            is_probed,
+            failed_for_ms,
+            timeline,
+            reads,
+            ..Incident::new(entry.kind, subject, began_ms)
+        })
     };
     let may_go_on = |entry: &&Entry| !matches!(entry.kind, Kind::Stopped | Kind::Misconfigured | Kind::UnlistedDown);
     Recorder::new(began_ms).continuing(open.iter().filter(may_go_on).filter_map(continued))

@@ -1,5 +1,7 @@
 //! The incidents that follow from the status of a monitor. Each letter of a story is a second.
 
+use std::ops::RangeInclusive;
+
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{
     Attempts, Bookings, Contact, Elsewhere, Failing, FailsAt, Fault, Key, Monitor, NodeFacts, Observation, PeerReport,
@@ -484,24 +486,42 @@ fn an_incident_says_which_requests_its_node_fails_now_and_whether_travellers_hav
     assert_eq!(seen, [(true, true), (true, true), (true, false), (true, false)]);
 }
 
+fn seconds(first: u64, last: u64) -> Option<RangeInclusive<Timestamp>> {
+    Some(Timestamp::from_millis(first * 1_000)..=Timestamp::from_millis(last * 1_000))
+}
+
 #[test]
-fn the_incident_of_a_node_ends_when_it_has_begun_to_serve_travellers_for_good() {
+fn the_entry_of_a_node_begins_with_the_first_traveller_that_it_has_failed_and_says_when_it_has_last_failed() {
     let (reads, checks) = (Failing::CallsOfGateway, Failing::Checks);
     let cases = [
-        ([(reads, Some(23)), (reads, Some(23)), (reads, Some(23))], 23),
-        ([(reads, Some(23)), (reads, None), (reads, Some(42))], 42),
-        ([(reads, Some(23)), (reads, Some(23)), (reads, None)], 60),
-        ([(reads, Some(23)), (checks, Some(23)), (reads, Some(23))], 40),
+        ([(reads, 21), (reads, 21), (reads, 21)], Some(21)),
+        ([(reads, 21), (reads, 38), (reads, 38)], Some(38)),
+        ([(reads, 21), (checks, 21), (reads, 21)], Some(50)),
+        ([(reads, 21), (reads, 21), (checks, 21)], None),
     ];
-    for (course, end) in cases {
+    for (course, failed_at) in cases {
         let mut gateway = Gateway::new();
-        gateway.at(22, &[problem(Key::FailingCalls(0), Fault::FailingCalls(reads), 20)], 0);
-        for (second, (failing, serves_since)) in [30, 40, 50].into_iter().zip(course) {
-            gateway.status.nodes[0].serves_since = serves_since.map(|at: u64| Timestamp::from_millis(at * 1_000));
+        for (second, (failing, last)) in [22, 30, 40, 50].into_iter().zip([(reads, 21)].into_iter().chain(course)) {
+            gateway.status.nodes[0].failing_time = seconds(15, last);
             gateway.at(second, &[problem(Key::FailingCalls(0), Fault::FailingCalls(failing), 20)], 0);
         }
-        assert_eq!(gateway.at(60, &[], 0)[0].ended, Some(end * 1_000), "{course:?}");
+
+        let entry = &gateway.at(60, &[], 0)[0];
+        assert_eq!(entry.span(), 15_000..60_000, "{course:?}");
+        assert_eq!(entry.failed_for_ms, failed_at.map(|at| (at - 15) * 1_000), "{course:?}");
     }
+}
+
+#[test]
+fn a_blame_that_returns_after_an_absence_of_its_node_continues_where_its_last_entry_has_ended() {
+    let mut gateway = Gateway::new();
+    gateway.status.nodes[0].failing_time = seconds(15, 21);
+    let blame = |since| [problem(Key::FailingCalls(0), Fault::FailingCalls(Failing::Bookings), since)];
+    gateway.at(22, &blame(20), 0);
+    assert_eq!(gateway.at(30, &[], 0)[0].span(), 15_000..30_000);
+
+    let next = &gateway.at(50, &blame(48), 0)[0];
+    assert_eq!((next.began, next.failed_for_ms), (30_000, Some(0)));
 }
 
 /// Regression test: an hour of failing reads was listed as "only sign-ins", because those were the last to be cleared.

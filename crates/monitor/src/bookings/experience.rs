@@ -1,6 +1,7 @@
 //! What a monitor is told of travellers: by the ledger of its gateway, or by the records that its page reads.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use failover::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -53,8 +54,8 @@ pub struct Experience {
     pub failing_nodes: BTreeMap<usize, Failing>,
     /// Those of them whose bookings have failed through the observer itself. The others are blamed on the word of another gateway.
     pub blamed_here: BTreeSet<usize>,
-    /// Those of them that are earning their trust back, each with the first request that it has served again. Only a gateway can say.
-    pub serving_since: BTreeMap<usize, Timestamp>,
+    /// For each of them, the time from the first to the last request that it has failed. Only a gateway can say.
+    pub failing_times: BTreeMap<usize, RangeInclusive<Timestamp>>,
     /// The nodes that serve at present, but have failed again and again since then.
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
     /// The nodes that were failing or unstable when a page could last load the record that said so. It cannot tell whether they still are.

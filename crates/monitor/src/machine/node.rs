@@ -67,7 +67,7 @@ impl Monitor {
             elsewhere: evidence.dispute().verdict,
             is_blamed_here: self.tracks.experience.blamed_here.contains(&node),
             is_suspected: self.tracks.experience.suspected.contains(&node),
-            serves_since: self.tracks.experience.serving_since.get(&node).copied(),
+            failing_time: self.tracks.experience.failing_times.get(&node).cloned(),
             has_relapsed: tracks.relapses().occurrences() > 1,
             needs_check: contact == Contact::Unchecked
                 || (evidence.is_witness() && has_open_question)

@@ -83,21 +83,14 @@ fn a_node_that_fails_reads_does_not_recover_through_a_stop_or_a_pause() {
 }
 
 #[test]
-fn a_blamed_node_serves_again_from_when_it_has_served_each_kind_of_read_after_its_last_failure() {
+fn a_blamed_node_has_failed_from_its_first_to_its_last_failure_of_any_kind_of_read() {
     let (page, mut ledger) = (after(0, &[]), Ledger::default());
-    ledger.resume_failed_reads(0, second(0));
-
-    let course = [
-        (1, Read::Seats, ReadOutcome::Served, None),
-        (2, Read::Departures, ReadOutcome::Served, Some(2)),
-        (3, Read::Departures, ReadOutcome::Served, Some(2)),
-        (4, Read::Seats, ReadOutcome::Failed, None),
-        (5, Read::Seats, ReadOutcome::Served, Some(5)),
-    ];
-    for (at, read, outcome, since) in course {
-        count(&mut ledger, &page, at, (0, read, outcome));
-        assert_eq!(ledger.review(second(at)).serving_since.get(&0).copied(), since.map(second), "at {at} s");
+    for at in 1..=40 {
+        let outcome = |fails: bool| if fails { ReadOutcome::Failed } else { ReadOutcome::Served };
+        count(&mut ledger, &page, at, (0, Read::Seats, outcome((3..=33).contains(&at))));
+        count(&mut ledger, &page, at, (0, Read::Departures, outcome((6..=36).contains(&at))));
     }
+    assert_eq!(ledger.review(second(40)).failing_times, [(0, second(3)..=second(36))].into());
 }
 
 #[test]

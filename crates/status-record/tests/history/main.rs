@@ -7,6 +7,7 @@ mod outdated;
 mod removal;
 mod replica;
 mod stops;
+mod travellers;
 
 use failover::Timestamp;
 use monitor::Observation;
