@@ -5,6 +5,7 @@
 
 mod account;
 mod attempt;
+mod charges;
 mod doubt;
 mod excuses;
 mod experience;
@@ -28,10 +29,11 @@ use crate::suspect::Suspect;
 use crate::{Bookings, Failing, FailsAt, Leader, Status};
 pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
+pub use charges::{Charge, Ground};
 use doubt::Doubt;
 use excuses::{
     Explanation, explanation, is_fault_of_node, is_lost, is_restarted_since, is_sent_on, is_stop, nodes_to_try,
-    reports_quorum,
+    reports_quorum, serves_own_calls,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
 pub use experience::{Experience, UnservedVisitors};
@@ -115,23 +117,6 @@ impl Ledger {
     /// Continues a kind of read that was failing at all of so many `nodes` when an earlier run ended `at` this time.
     pub fn resume_shutout(&mut self, read: Read, nodes: usize, at: Timestamp) {
         self.shutout.resume(read, nodes, at);
-    }
-
-    /// Goes on blaming a node that failed bookings then, until any other gateway has a verdict on it.
-    pub fn resume_blame(&mut self, node: usize, at: Timestamp) {
-        self.suspects.insert(node, Suspect::inherited(at));
-    }
-
-    /// Goes on blaming a node that failed to load the departures or the seats then. The record does not say which.
-    pub fn resume_failed_reads(&mut self, node: usize, at: Timestamp) {
-        for read in Read::ALL {
-            self.reads.resume(node, Step::Load(read), at);
-        }
-    }
-
-    /// Goes on blaming a node that failed sign-ins then.
-    pub fn resume_failed_sign_ins(&mut self, node: usize, at: Timestamp) {
-        self.reads.resume(node, Step::SignIn, at);
     }
 
     /// Continues what travellers needed then, until the other nodes are seen to serve them.
@@ -390,7 +375,8 @@ impl Ledger {
 
     /// Returns the time from the first to the last failure that a node is blamed for.
     fn failing_time(&self, node: usize) -> Option<RangeInclusive<Timestamp>> {
-        let all = self.reads.failures(node).chain(self.suspects.get(&node).and_then(Suspect::failures));
+        let of_reads = self.reads.problems().filter(|(failing, ..)| *failing == node).map(|(.., time)| time);
+        let all = of_reads.chain(self.suspects.get(&node).and_then(Suspect::failures));
         all.reduce(|one, other| *one.start().min(other.start())..=*one.end().max(other.end()))
     }
 
@@ -426,8 +412,8 @@ impl Ledger {
         self.suspicions.excuse(status);
         self.repetitions.review(|node| is_electing || has_other_problem(node, status), now);
 
-        // The gateway's own calls show sooner than travellers do that a node has recovered.
-        self.reads.forget(|node, first| is_restarted_since(node, first, status) || fails_own_calls(node, status), now);
+        self.reads.forget(|node, first| is_restarted_since(node, first, status), now);
+        self.reads.follow_own_calls(|node| serves_own_calls(node, status), |node| fails_own_calls(node, status));
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
         self.outcomes.forget(|node| status.is_stopped() || is_lost(node, status), now);
 

@@ -128,10 +128,10 @@ impl Evidence {
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
-        match &reply {
-            Reply::Report(report) => self.process.hear(report.uptime, now.saturating_sub(took)),
-            Reply::Unsupported => self.process.hear(None, now.saturating_sub(took)),
-            Reply::Failed | Reply::Silent => {}
+        // A node that has never given a report may never do so.
+        if self.served.is_some() || (self.contact == Contact::Steady && !self.process.has_told_uptime()) {
+            let uptime = if let Reply::Report(report) = &reply { report.uptime } else { None };
+            self.process.hear(uptime, now.saturating_sub(took));
         }
         if self.served.is_some() && took >= SLOW_FROM {
             self.late_at = Some(now);
@@ -230,7 +230,7 @@ impl Evidence {
 
         // A quick restart fails only one check.
         if matches!(contact, Contact::Doubtful | Contact::Lost) && finds_no_process(self.failure()) {
-            self.process.miss(now);
+            self.process.miss();
         }
 
         // What answers here in its place may have misled another gateway.

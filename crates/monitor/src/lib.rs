@@ -75,8 +75,8 @@ mod ways;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{
-    Account, Attempt, Attempts, Errand, Experience, Ledger, Needs, Outcome, ReliedOn, Service, Standing,
-    UnservedVisitors, Verdict, remember,
+    Account, Attempt, Attempts, Charge, Errand, Experience, Ground, Ledger, Needs, Outcome, ReliedOn, Service,
+    Standing, UnservedVisitors, Verdict, remember,
 };
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names};

@@ -117,7 +117,7 @@ impl ReadAttempt {
 #[derive(Debug, Default)]
 pub struct FailedReads(BTreeMap<(usize, Step), Excess>);
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Excess {
     count: u32,
     unanswered: u32,
@@ -127,13 +127,15 @@ struct Excess {
     last: Timestamp,
     /// The order of all of them, while they may be one traveller's mistake.
     sole_order: Option<u64>,
+    /// They were a problem while the node served the gateway's own calls.
+    is_of_travellers_alone: bool,
 }
 
 impl FailedReads {
     pub fn fail(&mut self, node: usize, read: ReadAttempt, now: Timestamp) {
         // A backend may answer a wrong password with an error, or late on purpose.
         let sole_order = (read.kind == Step::SignIn).then_some(read.order);
-        let new = Excess { count: 0, unanswered: 0, served: 0, first: now, last: now, sole_order };
+        let new = Excess { first: now, last: now, sole_order, ..Excess::default() };
         let failures = self.0.entry((node, read.kind)).or_insert(new);
         failures.sole_order.take_if(|order| *order != read.order);
         failures.count = failures.count.saturating_add(1);
@@ -145,8 +147,7 @@ impl FailedReads {
     /// Continues the failures of an earlier run, of which the `last` has ended at this time.
     pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
         let first = last.saturating_sub(FAILING_FOR);
-        let count = FAILING_ATTEMPTS;
-        let failures = Excess { count, unanswered: 0, served: 0, first, last, sole_order: None };
+        let failures = Excess { count: FAILING_ATTEMPTS, first, last, ..Excess::default() };
         self.0.insert((node, step), failures);
     }
 
@@ -179,21 +180,29 @@ impl FailedReads {
         });
     }
 
+    /// Forgets the failures of each node that `fails` the gateway's own calls too, which show sooner than travellers do that it has
+    /// recovered. They say nothing about a problem that it has had while it `serves` them.
+    pub fn follow_own_calls(&mut self, serves: impl Fn(usize) -> bool, fails: impl Fn(usize) -> bool) {
+        self.0.retain(|(node, _), failures| {
+            failures.is_of_travellers_alone |= failures.is_long() && serves(*node);
+            failures.is_of_travellers_alone || !fails(*node)
+        });
+    }
+
     /// Forgets the failures that another problem may explain, unless they were a problem before it.
     pub fn excuse(&mut self, is_explained: impl Fn(usize) -> bool) {
         self.0.retain(|(node, _), failures| failures.is_long() || !is_explained(*node));
     }
 
-    /// Returns the nodes that have failed enough of them for a problem, at a step that `counts`.
-    pub fn nodes(&self, counts: impl Fn(Step) -> bool) -> impl Iterator<Item = usize> {
-        let long = self.0.iter().filter(move |((_, step), failures)| counts(*step) && failures.is_long());
-        long.map(|((node, _), _)| *node)
+    /// Returns each node and step at which enough of them have failed for a problem, with the time from the first to the last.
+    pub fn problems(&self) -> impl Iterator<Item = (usize, Step, RangeInclusive<Timestamp>)> {
+        let long = self.0.iter().filter(|(_, failures)| failures.is_long());
+        long.map(|(&(node, step), failures)| (node, step, failures.first..=failures.last))
     }
 
-    /// Returns for each kind of read that is a problem at a node the time from its first to its last failure.
-    pub fn failures(&self, node: usize) -> impl Iterator<Item = RangeInclusive<Timestamp>> {
-        let long = self.0.iter().filter(move |((failing, _), failures)| *failing == node && failures.is_long());
-        long.map(|(_, failures)| failures.first..=failures.last)
+    /// Returns the nodes that have such a problem at a step that `counts`.
+    pub fn nodes(&self, counts: impl Fn(Step) -> bool) -> impl Iterator<Item = usize> {
+        self.problems().filter(move |(_, step, _)| counts(*step)).map(|(node, ..)| node)
     }
 }
 

@@ -109,6 +109,8 @@ pub struct NodeStatus {
     /// Why its last health check has failed, or why it is lost.
     pub(crate) failure: Option<FailureReason>,
     pub(crate) process: Process,
+    /// It has passed its last check, and served the last request for its report.
+    pub(crate) serves_observer: bool,
     /// It is known which member it is, and whether its peers reach that.
     pub is_named_by_peers: bool,
     /// Its peers do not reach it either.

@@ -69,6 +69,11 @@ impl Streak {
         Self { sent: first, first, last, is_long: true, ..Self::default() }
     }
 
+    /// Continues failures that [left a doubt](Self::leaves_doubt) in an earlier run, and of which the `last` has ended at this time.
+    pub fn doubtful(last: Timestamp) -> Self {
+        Self { attempts: 1, is_beyond_mistakes: true, ..Self::resumed(last.saturating_sub(FAILING_FOR), last) }
+    }
+
     /// Returns how many attempts in a row have failed, without the many repetitions of one order.
     pub fn weight(&self) -> u32 {
         self.weight

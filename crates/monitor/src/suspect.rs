@@ -55,8 +55,6 @@ pub struct Suspect {
     tried_at: Timestamp,
     is_blamed: bool,
     witness: Witness,
-    /// The record of an earlier run does not say when it last failed, so `failed_at` is only the latest possible time.
-    is_undated: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
 }
@@ -66,9 +64,9 @@ impl Suspect {
         Self { since, ..Self::default() }
     }
 
-    /// Returns one that an earlier run has blamed when it ended `at` this time.
+    /// Returns one that an earlier run has blamed, and that has last failed `at` this time.
     pub fn inherited(at: Timestamp) -> Self {
-        Self { is_blamed: true, witness: Witness::EarlierRun, is_undated: true, failed_at: at, ..Self::new(at) }
+        Self { is_blamed: true, witness: Witness::EarlierRun, failed_at: at, ..Self::new(at) }
     }
 
     pub fn since(&self) -> Timestamp {
@@ -83,15 +81,14 @@ impl Suspect {
     }
 
     fn note_failure(&mut self, witness: Witness, at: Timestamp) {
-        self.failed_at = if self.is_undated { at } else { self.failed_at.max(at) };
+        self.failed_at = self.failed_at.max(at);
         self.failing_since.get_or_insert(at);
-        self.is_undated = false;
         self.witness = self.witness.max(witness);
     }
 
     /// Returns what to tell the other gateways while it is blamed.
     pub fn verdict(&self) -> Option<Verdict> {
-        (self.is_blamed && !self.is_undated).then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
+        self.is_blamed.then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
     }
 
     /// Returns whether this gateway has evidence of its own.

@@ -2,7 +2,9 @@
 //! those that only travellers meet with, that come and go, or that a dead node hides.
 
 use failover::{Duration, Timestamp};
-use monitor::{ByRead, FAILING_IS_FORGOTTEN_AFTER, Failing, Ledger, Monitor, Needs};
+use monitor::{
+    ByRead, Charge, Errand, FAILING_IS_FORGOTTEN_AFTER, Failing, Ground, Ledger, Monitor, Needs, Read, Step,
+};
 
 use crate::cause::{failing_named, read_named};
 use crate::{Entry, Incident, Kind, Recorder, Timeline};
@@ -14,6 +16,8 @@ pub const RESUMED_WITHIN_MS: u64 = 60_000;
 pub struct LastRun {
     pub open: Vec<Entry>,
     pub needs: Needs,
+    /// `None` if the run was of an earlier version, which has left only its entries.
+    pub charges: Option<Vec<Charge>>,
     pub ended: Timestamp,
 }
 
@@ -25,9 +29,23 @@ impl LastRun {
             self.open.clear();
         }
         if pause >= FAILING_IS_FORGOTTEN_AFTER {
-            self.needs = Needs::default();
+            (self.needs, self.charges) = (Needs::default(), None);
         }
         self
+    }
+
+    /// Returns what an entry says that its node has failed, which may have been until the end of the run.
+    fn charges_in(&self, entry: &Entry) -> Vec<Charge> {
+        // The checks find a probed one again, or it was the word of another gateway, which continues it by itself.
+        let (Kind::FailingCalls, false, &[node]) = (entry.kind, entry.probed, &entry.nodes[..]) else {
+            return Vec::new();
+        };
+        let errands = match failing_named(entry.cause.as_deref()) {
+            Failing::Bookings => vec![Errand::Booking],
+            Failing::SignIns => vec![Errand::Before(Step::SignIn)],
+            _ => Read::ALL.map(Errand::load).into(),
+        };
+        errands.into_iter().map(|errand| Charge { node, ground: Ground::Blame(errand), at: self.ended }).collect()
     }
 }
 
@@ -37,18 +55,16 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     let mut monitor = Monitor::new(nodes, now);
     let mut ledger = Ledger::default();
     ledger.resume_reliance(last_run.needs.clone(), ended);
+    let in_entries = || last_run.open.iter().flat_map(|entry| last_run.charges_in(entry)).collect();
+    for charge in last_run.charges.clone().unwrap_or_else(in_entries) {
+        ledger.resume_charge(charge, ended);
+    }
+
     for entry in &last_run.open {
         match (entry.kind, &entry.nodes[..]) {
             (Kind::FailingBookings, _) => match entry.cause.as_deref().and_then(read_named) {
                 Some(read) => ledger.resume_shutout(read, nodes, ended),
                 None => ledger.resume_failures(ended),
-            },
-            // The checks find it again, or it was the word of another gateway, which continues it by itself.
-            (Kind::FailingCalls, _) if entry.probed => {}
-            (Kind::FailingCalls, &[node]) => match failing_named(entry.cause.as_deref()) {
-                Failing::Bookings => ledger.resume_blame(node, ended),
-                Failing::SignIns => ledger.resume_failed_sign_ins(node, ended),
-                _ => ledger.resume_failed_reads(node, ended),
             },
             (Kind::Unstable, &[node]) => monitor.resume_relapses(node, ended),
             _ => {}

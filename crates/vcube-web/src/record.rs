@@ -13,7 +13,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use failover::Timestamp;
-use monitor::{ByRead, Status};
+use monitor::{ByRead, Charge, Status};
 use status_record::{
     Adjustment, Entry, Incident, Kind, LastRun, Moment, Positions, Reading, RecordClock, Recorder, Storage,
 };
@@ -50,6 +50,7 @@ pub struct Review<'a> {
     pub failed_in_a_row: u32,
     /// What has become of the reads of departures and seats.
     pub reads: ByRead<monitor::Attempts>,
+    pub charges: Vec<Charge>,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
     /// The nodes that this gateway's `config.json` takes out of service.
@@ -142,8 +143,11 @@ impl Record {
         let entry = |incident: &Incident| Entry::of(incident, &positions);
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
-        locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
-        locked(&self.content).note_needs(&review.status.needs);
+        let mut content = locked(&self.content);
+        content.update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
+        content.note_needs(&review.status.needs);
+        content.note_charges(&review.charges, review.now);
+        drop(content);
 
         self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
         if review.attempts.succeeded > 0 {
@@ -204,7 +208,7 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use failover::Maintenance;
-    use monitor::Leader;
+    use monitor::{Errand, Ground, Leader};
     use status_record::{Agreement, Page};
 
     use super::*;
@@ -232,11 +236,20 @@ mod tests {
             booked_at: None,
             failed_in_a_row: 0,
             reads: ByRead::default(),
+            charges: Vec::new(),
             lost_gateways: Vec::new(),
             taken_out: Vec::new(),
             unchecked_since: None,
             now: second(at),
         }
+    }
+
+    /// Returns what a process continues that reads the saved record in this second, and watches one address.
+    fn next_process(record: &Record, address: &str, at: u64) -> LastRun {
+        let mut content = Content::default();
+        content.head = serde_json::from_str(&serde_json::to_string(&locked(&record.content).head).unwrap()).unwrap();
+        let mut next = Record::in_memory(Arc::new(content.into()), RecordClock::new(BEGAN_MS, second(0)));
+        next.begin_run(vec![(address.into(), Machine { name: None, address: address.into(), id: None })], second(at))
     }
 
     fn page(record: &Record) -> Page {
@@ -372,15 +385,22 @@ mod tests {
         record.follow(&review(&status, 0));
         assert_eq!((page(&record).relied_on, page(&record).stand_ins), (status.needs.groups, status.needs.stand_ins));
 
-        let saved = serde_json::to_string(&locked(&record.content).head).unwrap();
         let handed_on = |address: &str, at| {
-            let mut content = Content::default();
-            content.head = serde_json::from_str(&saved).unwrap();
-            let mut next = Record::in_memory(Arc::new(content.into()), RecordClock::new(BEGAN_MS, second(0)));
-            let machine = Machine { name: None, address: address.into(), id: None };
-            let needs = next.begin_run(vec![(address.into(), machine)], second(at)).needs;
+            let needs = next_process(&record, address, at).needs;
             Vec::from_iter(needs.groups.into_iter().flatten().chain(needs.stand_ins))
         };
         assert_eq!([handed_on("b", 599), handed_on("a", 59), handed_on("b", 600)], [vec![0, 0], vec![], vec![]]);
+    }
+
+    /// Regression test: the node was out of service or absent, so no entry had its blame, and it returned as a healthy one.
+    #[test]
+    fn what_is_held_against_a_node_is_handed_to_the_next_process_for_ten_minutes() {
+        let grounds = Errand::ALL.map(Ground::Blame).into_iter().chain([Ground::Suspicion]);
+        let against = |node| Vec::from_iter(grounds.clone().map(|ground| Charge { node, ground, at: second(4) }));
+        let (mut record, status) = (record(), steady(2));
+        record.follow(&Review { charges: against(1), ..review(&status, 10) });
+
+        let handed_on = |address: &str, at| next_process(&record, address, at).charges.unwrap_or_default();
+        assert_eq!([handed_on("b", 609), handed_on("a", 59), handed_on("b", 610)], [against(0), vec![], vec![]]);
     }
 }

@@ -67,6 +67,10 @@ pub fn reports_quorum(node: usize, status: &Status) -> bool {
     status.nodes.get(node).is_some_and(|node| node.reports_quorum)
 }
 
+pub fn serves_own_calls(node: usize, status: &Status) -> bool {
+    status.nodes.get(node).is_some_and(|node| node.serves_observer) && !fails_own_calls(node, status)
+}
+
 /// Returns whether the node fails the gateway's own calls, which explains those of travellers. Failed checks do not.
 pub fn fails_own_calls(node: usize, status: &Status) -> bool {
     let fault = status.problem(Key::FailingCalls(node)).map(|problem| problem.fault);

@@ -27,6 +27,18 @@ impl Suspicions {
         self.failures.entry(node).or_default().fail(attempt, now);
     }
 
+    /// Continues a suspicion of an earlier run. Until that has `ended`, other nodes may have taken bookings.
+    pub fn resume(&mut self, node: usize, failed_at: Timestamp, ended: Timestamp) {
+        self.failures.insert(node, Streak::doubtful(failed_at));
+        self.served_at = Some(ended);
+    }
+
+    /// Returns the suspected nodes, each with its last failure.
+    pub fn all(&self) -> impl Iterator<Item = (usize, Timestamp)> {
+        let suspected = self.failures.iter().filter(|(_, streak)| streak.leaves_doubt());
+        suspected.filter_map(|(node, streak)| Some((*node, streak.last()?)))
+    }
+
     /// Forgets the failures that a stop or the loss of their node may explain. A suspicion from before ends only with a restart.
     pub fn excuse(&mut self, status: &Status) {
         self.failures.retain(|&node, streak| {
@@ -53,7 +65,7 @@ impl Suspicions {
         if self.failures.iter().any(has_just_recovered) {
             self.failures.retain(|_, streak| streak.since() < self.served_at);
         }
-        self.served_at = outcomes.served_at(Errand::Booking);
+        self.served_at = self.served_at.max(outcomes.served_at(Errand::Booking));
 
         // One booking that it takes does not clear a node.
         self.failures.retain(|node, streak| {
@@ -62,7 +74,7 @@ impl Suspicions {
         });
 
         self.failures.values_mut().for_each(|streak| streak.review(0, now));
-        self.failures.iter().filter(|(_, streak)| streak.leaves_doubt()).map(|(node, _)| *node).collect()
+        self.all().map(|(node, _)| node).collect()
     }
 }
 

@@ -1,7 +1,7 @@
 //! Which run of its program a node is in. What one run has failed is not held against the next.
 //!
 //! Checks cannot tell a restart from a proxy or a firewall that refuses them for a while, and miss a quick one. So a node is believed
-//! if it reports its uptime, and only one that does not is taken for restarted when nothing accepts its checks.
+//! if it reports its uptime, and only one that does not is taken for restarted when it returns from refusing them.
 
 use failover::{Duration, Timestamp};
 
@@ -9,7 +9,8 @@ use failover::{Duration, Timestamp};
 pub struct Process {
     /// The earliest time at which it may have started.
     started: Timestamp,
-    has_told_uptime: bool,
+    /// The last one that the node has reported.
+    uptime: Option<Duration>,
     may_have_ended: bool,
 }
 
@@ -24,23 +25,26 @@ impl Process {
         self.may_have_ended
     }
 
-    /// Records that nothing accepts its checks.
-    pub fn miss(&mut self, now: Timestamp) {
-        if self.has_told_uptime {
-            self.may_have_ended = true;
-        } else {
-            self.started = now;
-        }
+    pub fn has_told_uptime(self) -> bool {
+        self.uptime.is_some()
     }
 
-    /// Records that it has served a request for its report, which was `asked` at this time.
+    /// Records that nothing accepts its checks.
+    pub fn miss(&mut self) {
+        self.may_have_ended = true;
+    }
+
+    /// Records the answer to a request for its report, which was `asked` at this time.
     pub fn hear(&mut self, uptime: Option<Duration>, asked: Timestamp) {
-        if let Some(uptime) = uptime {
-            self.started = asked.saturating_sub(uptime);
-            self.has_told_uptime = true;
-        } else if self.may_have_ended {
-            self.started = asked;
+        match uptime {
+            // The clock of a machine stands still while that is suspended, so only an uptime that falls shows a restart.
+            Some(uptime) if self.uptime.is_none_or(|before| uptime < before) => {
+                self.started = asked.saturating_sub(uptime);
+            }
+            None if self.may_have_ended => self.started = asked,
+            _ => {}
         }
+        self.uptime = uptime.or(self.uptime);
         self.may_have_ended = false;
     }
 }

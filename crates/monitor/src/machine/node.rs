@@ -75,6 +75,7 @@ impl Monitor {
             sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),
             process: evidence.process,
+            serves_observer: evidence.serves_all_requests(),
             is_named_by_peers: diagnosis.peers.reached[node].is_some(),
             is_surely_missed: diagnosis.peers.is_surely_missed(node),
             is_in_quorum: diagnosis.is_in_quorum(node).filter(|_| !evidence.is_hidden_by_limiter()),

@@ -2,7 +2,8 @@
 
 use failover::Timestamp;
 use monitor::{
-    Account, Attempt, Experience, Ledger, Observation, Obstacle, Outcome, Remedy, Standing, Status, Verdict,
+    Account, Attempt, Charge, Errand, Experience, Ground, Ledger, Observation, Obstacle, Outcome, Remedy, Standing,
+    Status, Verdict,
 };
 
 use crate::cluster::Defect::{Frozen, Killed};
@@ -28,27 +29,34 @@ fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_and_not_f
     assert_eq!(ledger.account().verdicts, judging(Standing::Cleared, 60)[0].verdicts);
 }
 
-#[test]
-fn the_blame_of_an_earlier_run_is_not_passed_on_and_yields_to_any_verdict() {
-    for (standing, now, blamed) in [
-        (Standing::Cleared, 20, 0),
-        (Standing::Restarted, 20, 0),
-        (Standing::Blamed, 599, 1),
-        (Standing::Blamed, 600, 0),
-    ] {
-        let mut ledger = Ledger::default();
-        ledger.resume_blame(0, second(10));
-        assert_eq!((ledger.review(second(15)).failing_nodes.len(), ledger.account().verdicts.len()), (1, 0));
+/// Returns a ledger whose earlier run has seen node 0 fail a booking in second 5.
+fn inheriting() -> Ledger {
+    let mut ledger = Ledger::default();
+    ledger.resume_charge(Charge { node: 0, ground: Ground::Blame(Errand::Booking), at: second(5) }, second(10));
+    ledger
+}
 
-        ledger.hear(&judging(standing, 0), &Status::default());
-        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "{standing:?} at {now} s");
+#[test]
+fn the_blame_of_an_earlier_run_is_passed_on_with_its_time_and_yields_to_a_newer_verdict() {
+    for (standing, at, now, blamed) in [
+        (Standing::Cleared, 0, 20, 1),
+        (Standing::Cleared, 12, 20, 0),
+        (Standing::Restarted, 12, 20, 0),
+        (Standing::Blamed, 5, 604, 1),
+        (Standing::Blamed, 5, 605, 0),
+    ] {
+        let mut ledger = inheriting();
+        assert_eq!(ledger.review(second(15)).failing_nodes.len(), 1);
+        assert_eq!(ledger.account().verdicts, judging(Standing::Blamed, 5)[0].verdicts);
+
+        ledger.hear(&judging(standing, at), &Status::default());
+        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "{standing:?} at {at} s, after {now} s");
     }
 }
 
 #[test]
 fn the_blame_of_an_earlier_run_stays_its_own_when_another_gateway_repeats_it() {
-    let (mut witness, mut other) = (Ledger::default(), Ledger::default());
-    witness.resume_blame(0, second(10));
+    let (mut witness, mut other) = (inheriting(), Ledger::default());
     for (ledger, is_own) in [(&mut witness, true), (&mut other, false)] {
         ledger.hear(&judging(Standing::Blamed, 0), &Status::default());
         assert_eq!(ledger.review(second(15)).blamed_here.contains(&0), is_own);

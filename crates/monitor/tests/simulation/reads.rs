@@ -1,9 +1,10 @@
 //! What a gateway concludes from the reads that precede a booking.
 
 use monitor::{
-    Attempt, Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Observation, Outcome, Read, ReadAttempt,
-    ReadOutcome, Remedy, Status, Step,
+    Attempt, Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Needs, Observation, Outcome, Read,
+    ReadAttempt, ReadOutcome, Remedy, Status, Step,
 };
+use status_record::{Entry, Kind, LastRun};
 
 use crate::cluster::Defect::{CannotReach, Frozen, Killed};
 use crate::ledger::{blamed_after, second};
@@ -94,10 +95,11 @@ fn a_blamed_node_has_failed_from_its_first_to_its_last_failure_of_any_kind_of_re
 }
 
 #[test]
-fn a_node_that_failed_reads_before_a_restart_of_the_gateway_is_blamed_until_it_has_served_both_kinds() {
+fn a_node_that_failed_reads_by_the_record_of_an_earlier_version_is_blamed_until_it_has_served_both_kinds() {
     let page = after(0, &[]);
-    let mut ledger = Ledger::default();
-    ledger.resume_failed_reads(1, second(0));
+    let open = vec![Entry { kind: Kind::FailingCalls, nodes: vec![1], ..Entry::default() }];
+    let last_run = LastRun { open, needs: Needs::default(), charges: None, ended: second(0) };
+    let (_, mut ledger) = status_record::resume(&last_run, 3, second(1));
 
     let blamed = [Read::Departures, Read::Seats].map(|read| {
         (0..10).for_each(|_| count(&mut ledger, &page, 5, (1, read, ReadOutcome::Served)));

@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, Timestamp};
 use monitor::{
-    Account, Attempt, Key, Ledger, Observation, Outcome, PeerReport, Read, ReadAttempt, ReadOutcome, Reply, Standing,
-    Step, Verdict,
+    Account, Attempt, Key, Ledger, Monitor, Observation, Outcome, PeerReport, Read, ReadAttempt, ReadOutcome, Reply,
+    Standing, Step, Verdict,
 };
 
 use crate::observer::Observer;
@@ -18,7 +18,7 @@ const FAILURES: [FailureReason; 5] = [
 ];
 
 #[derive(Clone, Copy, Debug)]
-enum Charge {
+enum Case {
     Bookings,
     Seats,
     /// It fails bookings while the gateway hears no other.
@@ -27,7 +27,7 @@ enum Charge {
     Hearsay,
 }
 
-const CHARGES: [Charge; 4] = [Charge::Bookings, Charge::Seats, Charge::Suspicion, Charge::Hearsay];
+const CASES: [Case; 4] = [Case::Bookings, Case::Seats, Case::Suspicion, Case::Hearsay];
 
 /// A gateway that holds something against node 1.
 struct Gateway {
@@ -37,39 +37,46 @@ struct Gateway {
     /// What the reports of node 1 say.
     uptime: Option<Duration>,
     author: usize,
+    /// What it answers in place of a report.
+    reply: Option<Reply>,
 }
 
 impl Gateway {
-    fn charging(charge: Charge, uptime: Option<Duration>) -> Self {
+    fn new(uptime: Option<Duration>) -> Self {
         let (observer, ledger) = (Observer::settled(), Ledger::default());
-        let mut gateway = Self { observer, ledger, accounts: Vec::new(), uptime, author: 1 };
+        let mut gateway = Self { observer, ledger, accounts: Vec::new(), uptime, author: 1, reply: None };
         gateway.pass(15);
-        for _ in 0..25 {
-            gateway.fail(charge);
-            gateway.pass(1);
-        }
-        assert!(gateway.distrusts(), "{charge:?}");
         gateway
     }
 
-    fn fail(&mut self, charge: Charge) {
+    fn charging(case: Case, uptime: Option<Duration>) -> Self {
+        let mut gateway = Self::new(uptime);
+        for _ in 0..25 {
+            gateway.fail(case);
+            gateway.pass(1);
+        }
+        assert!(gateway.distrusts(), "{case:?}");
+        gateway
+    }
+
+    fn fail(&mut self, case: Case) {
         let (status, now) = (self.observer.status(), self.observer.now);
         let order = now.as_millis();
         let attempt = |outcome| Attempt { booking: Some(order), caller: Some(order), order, began: now, outcome };
         let served = (0, attempt(Outcome::Succeeded));
-        match charge {
-            Charge::Bookings => self.ledger.count(&[(1, attempt(Outcome::Failed)), served], status, now),
-            Charge::Seats => {
+        match case {
+            Case::Bookings => self.ledger.count(&[(1, attempt(Outcome::Failed)), served], status, now),
+            Case::Seats => {
                 let kind = Step::Load(Read::Seats);
                 let read = ReadAttempt { kind, order, began: now, outcome: ReadOutcome::Failed, is_refresh: false };
                 self.ledger.count_read(1, read, status, now);
             }
-            Charge::Suspicion => {
+            Case::Suspicion => {
                 self.accounts = vec![Account { is_outdated: true, ..Account::default() }];
                 let unrelated = (0, Attempt { booking: None, ..served.1 });
                 self.ledger.count(&[(1, attempt(Outcome::Failed)), unrelated], status, now);
             }
-            Charge::Hearsay => self.accounts = vec![blaming(now)],
+            Case::Hearsay => self.accounts = vec![blaming(now)],
         }
     }
 
@@ -78,7 +85,7 @@ impl Gateway {
             self.uptime = self.uptime.map(|uptime| uptime + Duration::from_secs(1));
             let report =
                 PeerReport { author: Some(self.author), uptime: self.uptime, size: 3, ..PeerReport::default() };
-            self.observer.nodes[1].reply = Reply::Report(report);
+            self.observer.nodes[1].reply = self.reply.clone().unwrap_or(Reply::Report(report));
             self.observer.pass(1);
 
             let now = self.observer.now;
@@ -94,6 +101,14 @@ impl Gateway {
         self.observer.nodes[1].failure = None;
     }
 
+    /// Replaces the gateway's process by another, which has only the charges of this one.
+    fn restart(&mut self) {
+        let (charges, now) = (self.ledger.charges(), self.observer.now);
+        (self.ledger, self.observer.monitor) = (Ledger::default(), Monitor::new(3, now));
+        self.observer.facts = Default::default();
+        charges.into_iter().for_each(|charge| self.ledger.resume_charge(charge, now));
+    }
+
     fn distrusts(&mut self) -> bool {
         let experience = self.ledger.review(self.observer.now);
         experience.failing_nodes.contains_key(&1) || experience.suspected.contains(&1)
@@ -107,12 +122,12 @@ fn blaming(at: Timestamp) -> Account {
 /// Regression test: a fault of its proxy cleared a node, and stopping the one that worked was called safe.
 #[test]
 fn a_node_that_reports_the_same_process_after_an_absence_is_distrusted_as_before() {
-    for charge in CHARGES {
+    for case in CASES {
         for (failure, seconds) in FAILURES.into_iter().flat_map(|failure| [(failure, 1), (failure, 20)]) {
-            let mut gateway = Gateway::charging(charge, Some(LONG_AGO));
+            let mut gateway = Gateway::charging(case, Some(LONG_AGO));
             gateway.miss(failure, seconds);
             gateway.pass(1);
-            assert!(gateway.distrusts(), "{charge:?} after {seconds} s of {failure:?}");
+            assert!(gateway.distrusts(), "{case:?} after {seconds} s of {failure:?}");
         }
     }
 }
@@ -120,23 +135,87 @@ fn a_node_that_reports_the_same_process_after_an_absence_is_distrusted_as_before
 /// Regression test: the restart that had cured a node began a new incident.
 #[test]
 fn a_node_that_reports_a_new_process_is_cleared_whatever_its_checks_have_shown() {
-    for charge in CHARGES {
+    for case in CASES {
         for (failure, seconds) in FAILURES.into_iter().flat_map(|failure| [(failure, 0), (failure, 20)]) {
-            let mut gateway = Gateway::charging(charge, Some(LONG_AGO));
+            let mut gateway = Gateway::charging(case, Some(LONG_AGO));
             gateway.pass(1);
             gateway.miss(failure, seconds);
             gateway.uptime = Some(Duration::ZERO);
             for _ in 0..10 {
                 gateway.pass(1);
-                assert!(!gateway.distrusts(), "{charge:?} after {seconds} s of {failure:?}");
+                assert!(!gateway.distrusts(), "{case:?} after {seconds} s of {failure:?}");
             }
         }
     }
 }
 
+/// Regression test: the blame was resting when the gateway restarted, and the next one knew nothing of it.
+#[test]
+fn a_gateway_that_restarts_while_a_node_is_absent_distrusts_it_unless_that_has_restarted_too() {
+    for (case, failure) in CASES.into_iter().flat_map(|case| FAILURES.map(|failure| (case, failure))) {
+        for has_restarted in [false, true] {
+            let mut gateway = Gateway::charging(case, Some(LONG_AGO));
+            gateway.miss(failure, 10);
+            gateway.restart();
+            gateway.miss(failure, 10);
+
+            gateway.uptime = if has_restarted { Some(Duration::ZERO) } else { gateway.uptime };
+            gateway.pass(1);
+            assert_eq!(gateway.distrusts(), !has_restarted, "{case:?}, {failure:?}");
+        }
+    }
+}
+
+/// Regression test: its incident named only the seats, and the blame for bookings was lost.
+#[test]
+fn a_gateway_hands_on_every_kind_of_request_that_it_has_seen_a_node_fail() {
+    let mut gateway = Gateway::charging(Case::Bookings, Some(LONG_AGO));
+    for _ in 0..25 {
+        gateway.fail(Case::Seats);
+        gateway.pass(1);
+    }
+
+    let before = gateway.ledger.charges();
+    let grounds = Vec::from_iter(before.iter().map(|charge| charge.ground.as_str()));
+    assert_eq!(grounds, ["booking", "seats"]);
+
+    gateway.restart();
+    gateway.pass(5);
+    assert_eq!(gateway.ledger.charges(), before);
+}
+
+/// Regression test: a node that had failed since its start was cleared by a suspension of its machine.
+#[test]
+fn a_clock_that_has_stood_still_is_no_restart() {
+    let mut gateway = Gateway::charging(Case::Bookings, Some(Duration::ZERO));
+    let uptime = gateway.uptime;
+    gateway.miss(FailureReason::TimedOut, 30);
+    gateway.uptime = uptime;
+    gateway.pass(1);
+    assert!(gateway.distrusts());
+}
+
+/// Regression test: two nodes hung seats before and after, and "one may fail".
+#[test]
+fn a_time_in_which_a_node_fails_all_requests_ends_only_the_failures_that_have_begun_with_it() {
+    for has_failed_before in [true, false] {
+        let mut gateway = Gateway::new(Some(LONG_AGO));
+        for (reply, fails_seats) in [(None, has_failed_before), (Some(Reply::Failed), true), (None, false)] {
+            gateway.reply = reply;
+            for _ in 0..25 {
+                gateway.pass(1);
+                if fails_seats {
+                    gateway.fail(Case::Seats);
+                }
+            }
+        }
+        assert_eq!(gateway.distrusts(), has_failed_before);
+    }
+}
+
 #[test]
 fn a_gateway_tells_the_others_once_that_a_blamed_node_has_been_restarted() {
-    let mut gateway = Gateway::charging(Charge::Hearsay, Some(LONG_AGO));
+    let mut gateway = Gateway::charging(Case::Hearsay, Some(LONG_AGO));
     gateway.miss(FailureReason::Network, 5);
     assert_eq!(gateway.ledger.account().verdicts[&1].standing, Standing::Blamed, "that is not known yet");
 
@@ -149,20 +228,20 @@ fn a_gateway_tells_the_others_once_that_a_blamed_node_has_been_restarted() {
 
 #[test]
 fn a_new_process_that_fails_too_is_distrusted_again() {
-    for charge in CHARGES {
-        let mut gateway = Gateway::charging(charge, Some(LONG_AGO));
+    for case in CASES {
+        let mut gateway = Gateway::charging(case, Some(LONG_AGO));
         gateway.uptime = Some(Duration::ZERO);
         for _ in 0..25 {
             gateway.pass(1);
-            gateway.fail(charge);
+            gateway.fail(case);
         }
-        assert!(gateway.distrusts(), "{charge:?}");
+        assert!(gateway.distrusts(), "{case:?}");
     }
 }
 
 #[test]
 fn the_uptime_of_another_node_that_answers_in_its_place_does_not_clear_it() {
-    let mut gateway = Gateway::charging(Charge::Bookings, Some(LONG_AGO));
+    let mut gateway = Gateway::charging(Case::Bookings, Some(LONG_AGO));
     (gateway.author, gateway.uptime) = (2, Some(Duration::ZERO));
     gateway.pass(1);
     assert!(gateway.distrusts());
@@ -174,7 +253,7 @@ fn a_node_that_reports_no_uptime_has_been_restarted_if_nothing_accepts_one_of_it
     for (failure, is_cleared) in FAILURES.into_iter().zip([true, true, false, false, false]) {
         // It may have been replaced by an earlier version.
         for uptime_before in [None, Some(LONG_AGO)] {
-            let mut gateway = Gateway::charging(Charge::Bookings, uptime_before);
+            let mut gateway = Gateway::charging(Case::Bookings, uptime_before);
             gateway.miss(failure, 1);
             gateway.uptime = None;
             gateway.pass(1);
@@ -186,7 +265,7 @@ fn a_node_that_reports_no_uptime_has_been_restarted_if_nothing_accepts_one_of_it
 #[test]
 fn the_problem_of_a_blamed_node_lasts_while_it_does_not_answer_unless_its_process_may_have_ended() {
     for (failure, lasts) in FAILURES.into_iter().zip([false, false, true, true, true]) {
-        let mut gateway = Gateway::charging(Charge::Bookings, Some(LONG_AGO));
+        let mut gateway = Gateway::charging(Case::Bookings, Some(LONG_AGO));
         gateway.miss(failure, 15);
         assert_eq!(gateway.observer.status().problem(Key::FailingCalls(1)).is_some(), lasts, "{failure:?}");
     }

@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::Needs;
+use monitor::{Charge, Ground, Needs};
 use serde::{Deserialize, Serialize};
 use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, Storage};
 
@@ -62,6 +62,18 @@ pub struct Head {
     /// The addresses of the nodes that have stood in for others. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     stand_ins: Vec<String>,
+    /// Earlier versions do not say.
+    #[serde(default)]
+    charges: Option<Vec<StoredCharge>>,
+}
+
+/// A [`Charge`] against the node at an address.
+#[derive(Clone, Serialize, Deserialize)]
+struct StoredCharge {
+    address: String,
+    ground: String,
+    /// The time from it to [`Head::watched_until`], which a correction of the clock does not change.
+    age_ms: u64,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -167,6 +179,16 @@ impl Content {
         Needs { groups, stand_ins: positions(&self.head.stand_ins) }
     }
 
+    /// Takes what is held against the nodes `now`, which are positions in the list.
+    pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
+        let stored = |charge: &Charge| StoredCharge {
+            address: self.head.machines[self.listed[charge.node]].address.clone(),
+            ground: charge.ground.as_str().to_owned(),
+            age_ms: now.since(charge.at).as_millis() as u64,
+        };
+        self.head.charges = Some(charges.iter().map(stored).collect());
+    }
+
     pub fn last_booking(&self) -> Option<u64> {
         self.head.last_booking
     }
@@ -200,7 +222,12 @@ impl Content {
         };
 
         let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
-        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(position), ended };
+        let charge = |stored: &StoredCharge| {
+            let at = ended.saturating_sub(Duration::from_millis(stored.age_ms));
+            Some(Charge { node: position(&stored.address)?, ground: Ground::named(&stored.ground)?, at })
+        };
+        let charges = self.head.charges.as_ref().map(|all| all.iter().filter_map(charge).collect());
+        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(position), charges, ended };
         last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
     }
 

@@ -158,6 +158,7 @@ impl Gateway {
         monitor.handle((0..3).map(|position| Observation::Node(position, facts[position])), now);
         let status = monitor.status();
         record.follow(&Review {
+            charges: Vec::new(),
             status,
             attempts: Attempts::default(),
             booked_at: None,
