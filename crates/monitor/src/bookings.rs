@@ -400,7 +400,7 @@ impl Ledger {
             self.outage_at = now;
         }
 
-        self.forget_earlier_processes(status, now);
+        self.follow_processes(status, now);
         self.suspects.retain(|node, suspect| {
             if suspect.is_known_to_fail() {
                 return true;
@@ -420,7 +420,8 @@ impl Ledger {
         self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
     }
 
-    fn forget_earlier_processes(&mut self, status: &Status, now: Timestamp) {
+    /// Forgets the bookings that earlier processes of the nodes have failed.
+    fn follow_processes(&mut self, status: &Status, now: Timestamp) {
         self.missed = status.nodes_where(|node| node.process.may_have_ended());
         let is_over = |node: &usize, suspect: &mut Suspect| is_restarted_since(*node, suspect.since(), status);
         for (node, suspect) in self.suspects.extract_if(.., is_over) {
@@ -463,11 +464,8 @@ impl Ledger {
             self.failing.insert(node);
         }
         if is_fault_of_node {
-            self.suspects.entry(node).or_insert_with(|| Suspect::new(attempt.began)).fail(
-                attempt,
-                self.are_gateways_parted,
-                now,
-            );
+            let suspect = self.suspects.entry(node).or_insert_with(|| Suspect::new(attempt.began));
+            suspect.fail(attempt, self.are_gateways_parted, now);
             if self.are_gateways_parted {
                 self.suspicions.fail(node, attempt, now);
             }

@@ -128,10 +128,13 @@ impl Evidence {
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
-        // A node that has never given a report may never do so.
-        if self.served.is_some() || (self.contact == Contact::Steady && !self.process.has_told_uptime()) {
-            let uptime = if let Reply::Report(report) = &reply { report.uptime } else { None };
-            self.process.hear(uptime, now.saturating_sub(took));
+        // A proxy may answer in its place until its checks pass. A node that has never given a report may never do so.
+        let tells_nothing =
+            self.contact == Contact::Steady && (self.served.is_some() || !self.process.has_told_uptime());
+        match &reply {
+            Reply::Report(report) => self.process.hear(report.uptime, now.saturating_sub(took)),
+            _ if tells_nothing => self.process.hear(None, now.saturating_sub(took)),
+            _ => {}
         }
         if self.served.is_some() && took >= SLOW_FROM {
             self.late_at = Some(now);

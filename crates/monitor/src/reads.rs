@@ -147,7 +147,8 @@ impl FailedReads {
     /// Continues the failures of an earlier run, of which the `last` has ended at this time.
     pub fn resume(&mut self, node: usize, step: Step, last: Timestamp) {
         let first = last.saturating_sub(FAILING_FOR);
-        let failures = Excess { count: FAILING_ATTEMPTS, first, last, ..Excess::default() };
+        let failures =
+            Excess { count: FAILING_ATTEMPTS, first, last, is_of_travellers_alone: true, ..Excess::default() };
         self.0.insert((node, step), failures);
     }
 
@@ -173,7 +174,8 @@ impl FailedReads {
             .retain(|(_, kind), failures| *kind != step || failures.unanswered < failures.count || failures.is_long());
     }
 
-    /// Forgets the failures of each node that `begins_anew` after the first of them, and old ones, because pages may not return to a node that has failed.
+    /// Forgets the failures of each node that `begins_anew` after the first of them, and old ones, because pages may not return to a node
+    /// that has failed.
     pub fn forget(&mut self, begins_anew: impl Fn(usize, Timestamp) -> bool, now: Timestamp) {
         self.0.retain(|(node, _), failures| {
             !begins_anew(*node, failures.first) && now.since(failures.last) < STABLE_AFTER

@@ -117,6 +117,8 @@ struct Found {
     cleared: Option<u64>,
     /// Of a node that fails only travellers: when it has last done so.
     failed_at: Option<u64>,
+    /// It is of such a node. That time may be missing while the node is absent.
+    is_of_travellers: bool,
     may_begin: bool,
 }
 
@@ -234,6 +236,7 @@ impl Recorder {
                 incident,
                 cleared: problem.clearing_since.map(|at| moment.ms(at)),
                 failed_at: failing_time.map(|time| moment.ms(*time.end())),
+                is_of_travellers: is_of_travellers(problem),
                 may_begin: problem.is_confirmed && !(moment.is_simulated)(problem),
             };
             all.insert(found.incident.topic(), found);
@@ -243,7 +246,10 @@ impl Recorder {
             if incident.began < self.began_ms + FIRST_LOOK_MS {
                 incident.began = self.began_ms;
             }
-            all.insert(incident.topic(), Found { incident, cleared: None, failed_at: None, may_begin: true });
+            all.insert(
+                incident.topic(),
+                Found { incident, cleared: None, failed_at: None, is_of_travellers: false, may_begin: true },
+            );
         }
         all
     }
@@ -363,11 +369,11 @@ impl Recorder {
 /// Returns when a node has failed travellers, if that alone is its `problem`.
 fn time_of_failing_travellers<'a>(problem: &Problem, status: &'a Status) -> Option<&'a RangeInclusive<Timestamp>> {
     let Key::FailingCalls(node) = problem.key else { return None };
-    let is_of_travellers = matches!(
-        problem.recorded_as,
-        Fault::FailingCalls(Failing::Bookings | Failing::CallsOfGateway | Failing::SignIns)
-    );
-    status.nodes[node].failing_time.as_ref().filter(|_| is_of_travellers)
+    status.nodes[node].failing_time.as_ref().filter(|_| is_of_travellers(problem))
+}
+
+fn is_of_travellers(problem: &Problem) -> bool {
+    matches!(problem.recorded_as, Fault::FailingCalls(Failing::Bookings | Failing::CallsOfGateway | Failing::SignIns))
 }
 
 impl Open {
@@ -442,10 +448,12 @@ impl Open {
             self.resumed = bookings.find(|at| *at >= earliest);
         }
 
-        if known.kind == Kind::FailingCalls && found.cleared.is_none() {
+        if found.cleared.is_none() && !found.is_of_travellers {
+            known.failed_for_ms = None;
+        } else if let Some(at) = found.failed_at {
             // Without such a time, it has failed the observer's own requests until now.
             let so_far = known.failed_for_ms.unwrap_or(known.lasted_ms(moment.now_ms));
-            known.failed_for_ms = found.failed_at.map(|at| at.saturating_sub(known.began).max(so_far));
+            known.failed_for_ms = Some(at.saturating_sub(known.began).max(so_far));
         }
 
         let is_in_spite_of = known.kind.is_listed() && known.kind != Kind::FailingBookings && found.cleared.is_none();

@@ -518,8 +518,12 @@ fn a_blame_that_returns_after_an_absence_of_its_node_continues_where_its_last_en
     gateway.status.nodes[0].failing_time = seconds(15, 21);
     let blame = |since| [problem(Key::FailingCalls(0), Fault::FailingCalls(Failing::Bookings), since)];
     gateway.at(22, &blame(20), 0);
-    assert_eq!(gateway.at(30, &[], 0)[0].span(), 15_000..30_000);
+    gateway.status.nodes[0].failing_time = None;
+    gateway.at(29, &blame(20), 0);
+    let first = &gateway.at(30, &[], 0)[0];
+    assert_eq!((first.span(), first.failed_for_ms), (15_000..30_000, Some(6_000)));
 
+    gateway.status.nodes[0].failing_time = seconds(15, 21);
     let next = &gateway.at(50, &blame(48), 0)[0];
     assert_eq!((next.began, next.failed_for_ms), (30_000, Some(0)));
 }

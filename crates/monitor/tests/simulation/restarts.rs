@@ -247,6 +247,31 @@ fn the_uptime_of_another_node_that_answers_in_its_place_does_not_clear_it() {
     assert!(gateway.distrusts());
 }
 
+#[test]
+fn a_proxy_that_does_not_know_a_node_for_a_moment_after_refusing_its_checks_does_not_clear_it() {
+    let mut gateway = Gateway::charging(Case::Bookings, Some(LONG_AGO));
+    gateway.miss(FailureReason::Network, 5);
+
+    let not_found = Observation::Asked { node: 1, took: Duration::ZERO, reply: Reply::Unsupported };
+    gateway.observer.monitor.handle([not_found], gateway.observer.now);
+    gateway.pass(1);
+    assert!(gateway.distrusts());
+}
+
+#[test]
+fn a_node_that_gives_no_report_is_blamed_anew_after_its_return() {
+    for reply in [Reply::Unsupported, Reply::Failed] {
+        let mut gateway = Gateway::new(None);
+        gateway.reply = Some(reply);
+        gateway.miss(FailureReason::Network, 5);
+        for _ in 0..25 {
+            gateway.pass(1);
+            gateway.fail(Case::Bookings);
+        }
+        assert!(gateway.distrusts());
+    }
+}
+
 /// Regression test: the advice was followed, and the node still "failed bookings" for ten minutes.
 #[test]
 fn a_node_that_reports_no_uptime_has_been_restarted_if_nothing_accepts_one_of_its_checks() {
