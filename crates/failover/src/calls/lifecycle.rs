@@ -261,6 +261,11 @@ impl Failover {
         if !call.retries.has_retried && self.nodes[index].is_known_healthy() {
             return true;
         }
+        // Every write may have to go there, and none of them would refill the budget.
+        if !call.spec.read && !call.retries.has_asked_avoided_node && self.is_avoided_for_calls(index) {
+            call.retries.has_asked_avoided_node = true;
+            return true;
+        }
 
         self.budgets.retries.take()
     }
@@ -282,7 +287,8 @@ impl Failover {
         }
 
         let backoff = self.draw_backoff(&mut call);
-        if now + backoff >= call.deadline && self.nodes[index].is_usable_or_half_open() {
+        let may_answer = self.nodes[index].is_usable_or_half_open() || self.is_avoided_for_calls(index);
+        if now + backoff >= call.deadline && may_answer {
             // A call that has waited until its deadline is sent once even without a token.
             self.start_attempt(call, index, why, now);
         } else {

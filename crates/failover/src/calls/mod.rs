@@ -102,6 +102,8 @@ enum WaitingFor {
 /// The retries that a call has made and may still make. A retry is *free* if it takes no token from the retry budget.
 #[derive(Debug, Default, Hash)]
 struct Retries {
+    /// The write has had its free retry on a node that is avoided for its calls.
+    has_asked_avoided_node: bool,
     /// The number of completed rounds over all nodes.
     rounds: u32,
     /// The number of backoffs so far, each of which doubles the next.

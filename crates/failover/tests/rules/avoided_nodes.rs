@@ -86,6 +86,22 @@ fn a_keyed_write_that_the_usable_nodes_fail_goes_to_one_that_fails_only_reads() 
     }
 }
 
+/// Regression test: each booking spent a token on its way there, and when they were gone, each waited 14 s for its deadline.
+#[test]
+fn the_way_of_a_write_to_an_avoided_node_costs_no_token() {
+    let avoided = fails_reads(Behaviour::OnlyHealthIsWell);
+    for status in [500, 502, 503] {
+        for third in [writes_get(status), Behaviour::Refuses] {
+            let mut world = after_reads(vec![avoided.clone(), writes_get(status), third], true, 1);
+            let (tokens, _) = world.core.tokens();
+
+            let write = write(&mut world, Replay::Keyed);
+            assert!(is_taken_by(0, &write) && write.trace.len() > 1, "{status}: {write:?}");
+            assert_eq!(world.core.tokens().0, tokens, "{status}: {write:?}");
+        }
+    }
+}
+
 #[test]
 fn followers_that_fail_all_requests_keep_no_write_from_the_winner_of_an_election() {
     let ways = [Behaviour::OnlyHealthIsWell, Behaviour::OnlyHealthAnswers, Behaviour::ReadsTake { after_ms: 60_000 }];
