@@ -31,6 +31,14 @@ impl LastRun {
         if pause >= FAILING_IS_FORGOTTEN_AFTER {
             (self.needs, self.charges) = (Needs::default(), None);
         }
+
+        // An entry stays open for some seconds after the blame of its node has ended.
+        if let Some(charges) = &self.charges {
+            let blames = charges.iter().filter(|charge| matches!(charge.ground, Ground::Blame(_) | Ground::Hearsay));
+            let blamed: Vec<usize> = blames.map(|charge| charge.node).collect();
+            self.open
+                .retain(|entry| entry.failed_for_ms.is_none() || entry.nodes.iter().any(|node| blamed.contains(node)));
+        }
         self
     }
 

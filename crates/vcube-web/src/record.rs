@@ -395,12 +395,36 @@ mod tests {
     /// Regression test: the node was out of service or absent, so no entry had its blame, and it returned as a healthy one.
     #[test]
     fn what_is_held_against_a_node_is_handed_to_the_next_process_for_ten_minutes() {
-        let grounds = Errand::ALL.map(Ground::Blame).into_iter().chain([Ground::Suspicion]);
+        let grounds =
+            Errand::ALL.map(Ground::Blame).into_iter().chain([Ground::Suspicion, Ground::Hearsay, Ground::Cleared]);
         let against = |node| Vec::from_iter(grounds.clone().map(|ground| Charge { node, ground, at: second(4) }));
         let (mut record, status) = (record(), steady(2));
         record.follow(&Review { charges: against(1), ..review(&status, 10) });
 
         let handed_on = |address: &str, at| next_process(&record, address, at).charges.unwrap_or_default();
         assert_eq!([handed_on("b", 609), handed_on("a", 59), handed_on("b", 610)], [against(0), vec![], vec![]]);
+    }
+
+    /// Regression test: two nodes had exchanged their ports, and the sound one "had failed bookings".
+    #[test]
+    fn a_charge_and_a_need_go_with_the_name_of_their_node_if_that_has_another_address() {
+        let named = |list: [(&str, &str); 2]| {
+            let machine =
+                |(name, address): (&str, &str)| Machine { name: Some(name.into()), address: address.into(), id: None };
+            list.map(|node| (node.1.to_owned(), machine(node))).into()
+        };
+        let lists = [([("x", "b"), ("y", "a")], 0), ([("y", "c"), ("x", "d")], 1), ([("y", "b"), ("z", "a")], 1)];
+        for (list, charged) in lists {
+            let mut record = record();
+            record.begin_run(named([("x", "a"), ("y", "b")]), second(1));
+            let charge = Charge { node: 0, ground: Ground::Blame(Errand::Booking), at: second(2) };
+            let mut status = steady(2);
+            status.needs.stand_ins = [0].into();
+            record.follow(&Review { charges: vec![charge], ..review(&status, 2) });
+
+            let LastRun { charges, needs, .. } = record.begin_run(named(list), second(3));
+            assert_eq!(needs.stand_ins, [charged].into(), "{list:?}");
+            assert_eq!(charges, Some(vec![Charge { node: charged, ..charge }]), "{list:?}");
+        }
     }
 }

@@ -110,7 +110,7 @@ impl Ledger {
             questions.filter_map(|booking| Some((*booking, self.repetitions.served_by(*booking)?))).collect();
     }
 
-    fn adopt(&mut self, node: usize, verdict: Verdict) {
+    pub(super) fn adopt(&mut self, node: usize, verdict: Verdict) {
         // The time of a verdict is a little different each time that it is heard.
         if self.verdicts.get(&node).is_some_and(|known| verdict.at <= known.at + BOOKING_TAKES) {
             return;

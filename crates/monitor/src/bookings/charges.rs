@@ -3,14 +3,14 @@
 
 use failover::Timestamp;
 
-use super::{Errand, Ledger};
+use super::{Errand, Ledger, Standing, Verdict};
 use crate::suspect::Suspect;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Charge {
     pub node: usize,
     pub ground: Ground,
-    /// When the node has last failed.
+    /// When the node has last failed, or was cleared.
     pub at: Timestamp,
 }
 
@@ -19,6 +19,10 @@ pub enum Ground {
     Blame(Errand),
     /// See [`crate::Experience::suspected`].
     Suspicion,
+    /// Another gateway has blamed it for bookings, and may be gone.
+    Hearsay,
+    /// Its blame for bookings has ended. A gateway that has missed that may bring it back.
+    Cleared,
 }
 
 impl Ground {
@@ -27,24 +31,38 @@ impl Ground {
         match self {
             Self::Blame(errand) => errand.as_str(),
             Self::Suspicion => "suspicion",
+            Self::Hearsay => "hearsay",
+            Self::Cleared => "cleared",
         }
     }
 
     pub fn named(name: &str) -> Option<Self> {
-        Errand::ALL.map(Self::Blame).into_iter().chain([Self::Suspicion]).find(|ground| ground.as_str() == name)
+        let others = [Self::Suspicion, Self::Hearsay, Self::Cleared];
+        Errand::ALL.map(Self::Blame).into_iter().chain(others).find(|ground| ground.as_str() == name)
     }
 }
 
 impl Ledger {
-    /// Returns what it has seen itself. A gateway whose verdict it has adopted goes on telling that.
     pub fn charges(&self) -> Vec<Charge> {
-        let own = self.suspects.iter().filter(|(_, suspect)| !suspect.is_hearsay());
-        let bookings = own.filter_map(|(node, suspect)| Some((*node, Errand::Booking, *suspect.failures()?.end())));
-        let reads = self.reads.problems().map(|(node, step, time)| (node, Errand::Before(step), *time.end()));
+        let of_bookings = self.verdicts.iter().filter_map(|(&node, &Verdict { standing, at })| {
+            let ground = match standing {
+                Standing::Blamed if self.suspects.get(&node)?.is_hearsay() => Ground::Hearsay,
+                Standing::Blamed => Ground::Blame(Errand::Booking),
+                Standing::Cleared => Ground::Cleared,
+                // The next run sees that by the node's uptime.
+                Standing::Restarted => return None,
+            };
+            Some(Charge { node, ground, at })
+        });
 
-        let blames = bookings.chain(reads).map(|(node, errand, at)| Charge { node, ground: Ground::Blame(errand), at });
+        let reads = self.reads.problems();
+        let of_reads = reads.map(|(node, step, time)| Charge {
+            node,
+            ground: Ground::Blame(Errand::Before(step)),
+            at: *time.end(),
+        });
         let suspicions = self.suspicions.all().map(|(node, at)| Charge { node, ground: Ground::Suspicion, at });
-        blames.chain(suspicions).collect()
+        of_bookings.chain(of_reads).chain(suspicions).collect()
     }
 
     /// Continues a charge of an earlier run, which has `ended` at this time.
@@ -53,6 +71,8 @@ impl Ledger {
             Ground::Blame(Errand::Booking) => _ = self.suspects.insert(node, Suspect::inherited(at)),
             Ground::Blame(Errand::Before(step)) => self.reads.resume(node, step, at),
             Ground::Suspicion => self.suspicions.resume(node, at, ended),
+            Ground::Hearsay => self.adopt(node, Verdict { standing: Standing::Blamed, at }),
+            Ground::Cleared => self.adopt(node, Verdict { standing: Standing::Cleared, at }),
         }
     }
 }

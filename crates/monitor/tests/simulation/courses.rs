@@ -45,6 +45,15 @@ fn the_monitor_is_true_in_twenty_thousand_stories_with_followers_that_do_not_for
     check_on_two_threads(stories_with_hints, 20_000);
 }
 
+/// Regression test: the gateway came back with the blame, which was told a second time.
+#[test]
+fn a_gateway_that_was_dead_while_a_node_was_cleared_raises_no_further_alert() {
+    let defect = Defect::Requests(Class::Calls, Effect::Refuse, 100);
+    let faults = vec![Fault { node: 2, defect, begins: 0, course: Course::Passing(32) }];
+    let mishap = Some((Mishap::Dead(0), 63, Course::Passing(35)));
+    tell(&Story { size: 3, gateways: 2, is_spread: true, faults, mishap, ..Story::default() }).expect("all holds");
+}
+
 /// Regression test: the failover avoided the only node in reach for its checks, and the page said that bookings had stopped.
 #[test]
 fn a_node_that_fails_half_of_its_checks_is_not_taken_to_fail_calls() {

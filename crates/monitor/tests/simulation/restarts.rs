@@ -101,11 +101,12 @@ impl Gateway {
         self.observer.nodes[1].failure = None;
     }
 
-    /// Replaces the gateway's process by another, which has only the charges of this one.
+    /// Replaces the gateway's process by another, which has only the charges of this one, and hears no other gateway.
     fn restart(&mut self) {
         let (charges, now) = (self.ledger.charges(), self.observer.now);
         (self.ledger, self.observer.monitor) = (Ledger::default(), Monitor::new(3, now));
         self.observer.facts = Default::default();
+        self.accounts.retain(|account| account.is_outdated);
         charges.into_iter().for_each(|charge| self.ledger.resume_charge(charge, now));
     }
 
@@ -198,18 +199,21 @@ fn a_clock_that_has_stood_still_is_no_restart() {
 /// Regression test: two nodes hung seats before and after, and "one may fail".
 #[test]
 fn a_time_in_which_a_node_fails_all_requests_ends_only_the_failures_that_have_begun_with_it() {
-    for has_failed_before in [true, false] {
+    for (has_failed_before, gateway_restarts) in [(true, false), (true, true), (false, false), (false, true)] {
         let mut gateway = Gateway::new(Some(LONG_AGO));
         for (reply, fails_seats) in [(None, has_failed_before), (Some(Reply::Failed), true), (None, false)] {
             gateway.reply = reply;
-            for _ in 0..25 {
+            for second in 0..25 {
+                if gateway_restarts && gateway.reply.is_some() && second == 10 {
+                    gateway.restart();
+                }
                 gateway.pass(1);
                 if fails_seats {
                     gateway.fail(Case::Seats);
                 }
             }
         }
-        assert_eq!(gateway.distrusts(), has_failed_before);
+        assert_eq!(gateway.distrusts(), has_failed_before, "{gateway_restarts}");
     }
 }
 

@@ -67,10 +67,10 @@ pub struct Head {
     charges: Option<Vec<StoredCharge>>,
 }
 
-/// A [`Charge`] against the node at an address.
+/// A [`Charge`] against one of [`Head::machines`].
 #[derive(Clone, Serialize, Deserialize)]
 struct StoredCharge {
-    address: String,
+    machine: usize,
     ground: String,
     /// The time from it to [`Head::watched_until`], which a correction of the clock does not change.
     age_ms: u64,
@@ -91,6 +91,18 @@ impl Machine {
         let known_id = self.id.take().filter(|_| self.address == newer.address);
         *self = Self { id: newer.id.or(known_id), ..newer };
     }
+}
+
+/// Returns the place of each of the `nodes` among the known `machines`, by its name or else by its address.
+fn places_of(nodes: &[Machine], machines: &[Machine]) -> Vec<Option<usize>> {
+    let mut places = Vec::new();
+    for node in nodes {
+        let free = || machines.iter().enumerate().filter(|(place, _)| !places.contains(&Some(*place)));
+        let by_name = free().find(|(_, known)| node.name.is_some() && known.name == node.name);
+        let known = by_name.or_else(|| free().find(|(_, known)| known.address == node.address));
+        places.push(known.map(|(place, _)| place));
+    }
+    places
 }
 
 impl Content {
@@ -118,11 +130,8 @@ impl Content {
         self.edition = now_ms;
 
         self.listed.clear();
-        for node in nodes {
-            let free = || machines.iter().enumerate().filter(|(place, _)| !self.listed.contains(place));
-            let by_name = free().find(|(_, known)| node.name.is_some() && known.name == node.name);
-            let known = by_name.or_else(|| free().find(|(_, known)| known.address == node.address));
-            let place = known.map_or(machines.len(), |(place, _)| place);
+        for (known, node) in places_of(&nodes, machines).into_iter().zip(nodes) {
+            let place = known.unwrap_or(machines.len());
             match machines.get_mut(place) {
                 Some(known) => known.update(node),
                 None => machines.push(node),
@@ -182,7 +191,7 @@ impl Content {
     /// Takes what is held against the nodes `now`, which are positions in the list.
     pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
         let stored = |charge: &Charge| StoredCharge {
-            address: self.head.machines[self.listed[charge.node]].address.clone(),
+            machine: self.listed[charge.node],
             ground: charge.ground.as_str().to_owned(),
             age_ms: now.since(charge.at).as_millis() as u64,
         };
@@ -222,12 +231,20 @@ impl Content {
         };
 
         let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
+        // An entry may be about the way to an address. What travellers have met with goes with its node.
+        let places = places_of(nodes, machines);
+        let node_of = |machine: usize| places.iter().position(|place| *place == Some(machine));
+        let was_at = |address: &String| {
+            let mut watched = open.iter().filter(|entry| entry.kind == Kind::Watched).flat_map(|run| &run.nodes);
+            node_of(*watched.find(|place| machines.get(**place).is_some_and(|known| known.address == *address))?)
+        };
         let charge = |stored: &StoredCharge| {
+            let node = node_of(stored.machine)?;
             let at = ended.saturating_sub(Duration::from_millis(stored.age_ms));
-            Some(Charge { node: position(&stored.address)?, ground: Ground::named(&stored.ground)?, at })
+            Some(Charge { node, ground: Ground::named(&stored.ground)?, at })
         };
         let charges = self.head.charges.as_ref().map(|all| all.iter().filter_map(charge).collect());
-        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(position), charges, ended };
+        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(was_at), charges, ended };
         last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
     }
 

@@ -73,7 +73,8 @@ impl Content {
         self.head.machines = machines;
 
         let entries = self.ended.iter_mut().chain(&mut self.head.open);
-        for node in entries.flat_map(|entry| &mut entry.nodes).chain(&mut self.listed) {
+        let charged = self.head.charges.iter_mut().flatten().map(|charge| &mut charge.machine);
+        for node in entries.flat_map(|entry| &mut entry.nodes).chain(&mut self.listed).chain(charged) {
             *node = places.get(*node).copied().unwrap_or(*node);
         }
     }
