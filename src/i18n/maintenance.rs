@@ -122,8 +122,8 @@ texts! {
             t("Without {0}, the nodes that are healthy and in service are no majority. First repair the other nodes and their links, or return them to service.");
         /// The cluster refuses, although this page finds nothing wrong.
         refused_by_cluster: Template<1> =
-            t("Le cluster a refusé, car les autres ne pourraient pas compter les uns sur les autres sans le {0}. Réessayez. Si cela se répète, vérifiez que leurs pare-feu acceptent de nouvelles connexions entre eux."),
-            t("The cluster has refused, because the others could not rely on each other without {0}. Try again. If it happens again, check that their firewalls accept new connections between them.");
+            t("Le cluster a refusé, car les autres ne pourraient pas compter les uns sur les autres sans le {0}. Regardez leurs lignes, puis réessayez. Si cela se répète, lisez leurs journaux et vérifiez le réseau et les pare-feu entre eux."),
+            t("The cluster has refused, because the others could not rely on each other without {0}. Look at their rows, and try again. If it happens again, read their logs, and check the network and the firewalls between them.");
         too_small =
             "Un cluster de moins de trois nœuds ne peut se passer d’aucun. Ajoutez des nœuds, ou prévoyez une interruption des réservations.",
             "A cluster of fewer than three nodes cannot spare any. Add nodes, or plan for an interruption of bookings.";
