@@ -131,10 +131,16 @@ impl Health {
         self.is_half_open_suspect || matches!(self.phase, Phase::Probing { successes } if successes > 0)
     }
 
-    /// Returns whether the node is not usable, although a probe since then has succeeded and no later one has failed. Unlike
-    /// being half-open, that outlasts a failed trial.
+    /// Returns whether the node is not usable, although it has answered since and its last probe has succeeded. Unlike being
+    /// half-open, that outlasts a failed trial.
     pub fn passes_only_probes(&self) -> bool {
         self.passes_only_probes
+    }
+
+    /// Records that a node whose last probe has succeeded has answered a call with an error. If that has failed it, its next probe
+    /// may be many seconds away.
+    pub fn note_answer(&mut self) {
+        self.passes_only_probes |= self.state().is_down();
     }
 
     /// Returns whether an attempt or probe that began at `started` was sent before the one that last proved the node

@@ -140,6 +140,9 @@ impl Node {
     fn attempt_got_error(&mut self, reason: FailureReason, cx: &mut Context<'_>) {
         self.count_failure(cx);
         self.transition(|health| health.attempt_got_error(reason, cx));
+        if self.last_probe_succeeded() {
+            self.health.note_answer();
+        }
         self.blame_if_unusable();
     }
 

@@ -1,6 +1,6 @@
 //! Writes that only a node can take which is avoided because it fails reads.
 
-use failover::{Answer, CallId, CallResult, CallSpec, Completion, Duration, Policy, Replay, Role};
+use failover::{Answer, CallId, CallResult, CallSpec, Completion, Duration, NodeState, Policy, Replay, Role};
 
 use crate::world::{Behaviour, World, report, urls, writes_get};
 
@@ -98,6 +98,28 @@ fn the_way_of_a_write_to_an_avoided_node_costs_no_token() {
             let write = write(&mut world, Replay::Keyed);
             assert!(is_taken_by(0, &write) && write.trace.len() > 1, "{status}: {write:?}");
             assert_eq!(world.core.tokens().0, tokens, "{status}: {write:?}");
+        }
+    }
+}
+
+/// Regression test: a read failed it again during its probation, and all bookings failed until its next probe, 17 s later.
+#[test]
+fn the_only_node_that_takes_writes_goes_on_getting_them_however_often_it_fails_reads() {
+    for seed in 0..5 {
+        let nodes = vec![writes_get(500), fails_reads(Behaviour::OnlyHealthIsWell), writes_get(500)];
+        let mut world = after_reads(nodes, true, seed);
+        for number in 0..10 {
+            let write = write(&mut world, Replay::Keyed);
+            assert!(is_taken_by(1, &write), "seed {seed}, write {number}: {write:?}");
+
+            if world.state(1) == NodeState::Recovering {
+                let node = world.core.node_at(1).expect("a node");
+                for trial in (0..3).map(|trial| CallId(1_000 + 3 * number + trial)) {
+                    world.command(|core, now| core.submit_trial(trial, CallSpec::READ, node, now));
+                    world.advance(50);
+                }
+                assert_eq!(world.state(1), NodeState::Failed);
+            }
         }
     }
 }
