@@ -16,7 +16,7 @@ pub(crate) struct Leadership {
     /// older backend never do.
     last_writer: Option<NodeId>,
     /// The nodes that have left a write unconfirmed since the last confirmed one. The next write goes to another node,
-    /// because a follower may refuse writes in a way that a browser cannot read.
+    /// because a follower may refuse writes in a way that a browser cannot read. The latest is last.
     unconfirmed: Vec<NodeId>,
 }
 
@@ -32,14 +32,15 @@ impl Leadership {
         if self.last_writer == Some(node) {
             // It led a moment ago, so the write itself may be at fault.
             self.last_writer = None;
-        } else if !self.has_unconfirmed_write(node) {
+        } else {
+            self.unconfirmed.retain(|other| *other != node);
             self.unconfirmed.push(node);
         }
     }
 
-    /// Returns whether `node` has not confirmed the last write that it received.
-    pub fn has_unconfirmed_write(&self, node: NodeId) -> bool {
-        self.unconfirmed.contains(&node)
+    /// Returns the turn of `node` among those that have not confirmed the last write that they received.
+    pub fn unconfirmed_turn(&self, node: NodeId) -> Option<usize> {
+        self.unconfirmed.iter().position(|other| *other == node)
     }
 
     /// Stops sending writes to `node` just because it took the last one.

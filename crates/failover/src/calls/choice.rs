@@ -16,6 +16,8 @@ struct Rank {
     is_unresponsive: bool,
     suitability: Suitability,
     round_robin_position: usize,
+    /// Of the nodes that have left a write unconfirmed, the one that did so longest ago is asked first.
+    unconfirmed_turn: Option<usize>,
 }
 
 impl Failover {
@@ -86,7 +88,7 @@ impl Failover {
 
         // If reports name a leader, the write goes there whatever happened to the last one.
         let seeks_leader = call.spec.target == Target::Leader && self.leader().is_none();
-        if seeks_leader && self.leadership.has_unconfirmed_write(node.id) {
+        if seeks_leader && self.leadership.unconfirmed_turn(node.id).is_some() {
             return Suitability::UnconfirmedWrite;
         }
 
@@ -197,12 +199,17 @@ impl Failover {
             0
         };
 
+        let suitability = self.suitability(index, call, now);
         Rank {
             was_tried_at_another_address: self.was_tried_at_another_address(index, call),
             // Without a majority, the probes of a node get errors although it may still serve reads.
             is_unresponsive: self.summary.usable == 0 && !node.reachability().responds(),
-            suitability: self.suitability(index, call, now),
+            suitability,
             round_robin_position,
+            unconfirmed_turn: self
+                .leadership
+                .unconfirmed_turn(node.id)
+                .filter(|_| suitability == Suitability::UnconfirmedWrite),
         }
     }
 

@@ -37,6 +37,23 @@ fn a_redirect_is_not_followed_and_what_may_be_repeated_goes_to_the_next_node() {
 }
 
 /// Regression test: every attempt at a booking went to the same follower, so that booking was never possible.
+/// Regression test: both had left a write unconfirmed, and all further ones went to the former leader, which was cut off.
+#[test]
+fn nodes_that_have_all_left_a_write_unconfirmed_get_the_next_ones_in_turn() {
+    for repaired in 0..3 {
+        let mut world = World::healthy(3);
+        world.nodes.fill(Behaviour::OnlyReadsAnswered);
+        let write = |world: &mut World| {
+            world.advance(20_000);
+            answered(&world.run(CallSpec::write(Replay::Once)))
+        };
+        assert!((0..5).all(|_| !write(&mut world)));
+
+        world.revive(repaired);
+        assert!((0..3).any(|_| write(&mut world)), "node {repaired}");
+    }
+}
+
 #[test]
 fn after_a_write_that_a_node_did_not_confirm_the_next_one_goes_to_another_node() {
     for refusal in [Behaviour::Withheld, writes_get(500), writes_get(307)] {
