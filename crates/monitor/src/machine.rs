@@ -77,6 +77,11 @@ impl Monitor {
         }
     }
 
+    /// Disregards the checks that have ended before now, because the observer has stood still since.
+    pub fn disregard_earlier_checks(&mut self, now: Timestamp) {
+        self.evidence.iter_mut().for_each(|evidence| evidence.interrupt(now));
+    }
+
     /// Takes what was observed. Call it every second even without observations, so that hold times pass and a sleep of the
     /// machine is noticed.
     pub fn handle(&mut self, observations: impl IntoIterator<Item = Observation>, now: Timestamp) {
@@ -158,7 +163,7 @@ impl Monitor {
 
     fn interrupt(&mut self, now: Timestamp) {
         self.lookout.sighted = now;
-        self.evidence.iter_mut().for_each(|evidence| evidence.interrupt(now));
+        self.disregard_earlier_checks(now);
         self.logs.interrupt();
         self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
     }

@@ -201,6 +201,9 @@ impl Observer {
             if let Some(record) = &mut self.record {
                 self.run.resume(&record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
             }
+            if !before.nodes.is_empty() && now.since(reviewed) > LONGEST_STEP {
+                self.run.monitor.disregard_earlier_checks(now);
+            }
             // Another gateway may resume failures that this one has seen end.
             if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
                 self.run.ledger.resume_success(at);

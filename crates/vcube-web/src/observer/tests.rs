@@ -1,5 +1,5 @@
 use axum::http::Response;
-use monitor::{Attempt, Fault, Standing, Verdict};
+use monitor::{Attempt, Contact, Fault, Standing, Verdict};
 use serde_json::json;
 
 use super::*;
@@ -91,6 +91,23 @@ fn a_run_ends_with_a_pause_and_with_any_change_of_the_list() {
     ] {
         assert!(!goes_on(other, 0), "{other}");
     }
+}
+
+/// Regression test: a node that had returned during the pause was listed as down until its end.
+#[test]
+fn the_checks_from_before_a_pause_say_nothing_about_the_next_run() {
+    let (mut observer, nodes) = (Observer::new(None), nodes("http://a"));
+    nodes[0].hear(&[None]);
+    observer.review(&nodes, &[], OwnRefusals::default());
+    assert_eq!(observer.status().nodes[0].contact, Contact::Lost);
+
+    observer.run.reviewed = clock::now().saturating_sub(2 * LONGEST_STEP);
+    observer.review(&nodes, &[], OwnRefusals::default());
+    assert_eq!(observer.status().nodes[0].contact, Contact::Unchecked);
+
+    nodes[0].hear(&[Some(json!({}))]);
+    observer.review(&nodes, &[], OwnRefusals::default());
+    assert_eq!(observer.status().nodes[0].contact, Contact::Steady);
 }
 
 #[test]
