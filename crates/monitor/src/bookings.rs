@@ -32,8 +32,8 @@ pub use attempt::{Attempt, Outcome};
 pub use charges::{Charge, Ground};
 use doubt::Doubt;
 use excuses::{
-    Explanation, explanation, is_fault_of_node, is_lost, is_restarted_since, is_sent_on, is_stop, nodes_to_try,
-    reports_quorum, serves_own_calls,
+    Explanation, explanation, is_fault_of_node, is_lost, is_restarted_since, is_sent_on, is_stop, may_have_ended,
+    nodes_to_try, reports_quorum, serves_own_calls,
 };
 pub(crate) use excuses::{fails_own_calls, has_other_problem};
 pub use experience::{Experience, UnservedVisitors};
@@ -422,7 +422,7 @@ impl Ledger {
 
     /// Forgets the bookings that earlier processes of the nodes have failed.
     fn follow_processes(&mut self, status: &Status, now: Timestamp) {
-        self.missed = status.nodes_where(|node| node.process.may_have_ended());
+        self.missed = status.nodes_where(may_have_ended);
         let is_over = |node: &usize, suspect: &mut Suspect| is_restarted_since(*node, suspect.since(), status);
         for (node, suspect) in self.suspects.extract_if(.., is_over) {
             if suspect.is_blamed() {

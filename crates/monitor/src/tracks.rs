@@ -120,12 +120,15 @@ impl Tracks {
             tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
         }
 
-        // A blame that outlasts the absence of its node is one problem.
-        let failing_calls = if evidence.contact() == Contact::Lost && self.experience.failing_nodes.contains_key(&node)
-        {
-            Finding::Unknown
-        } else {
+        // A blame that outlasts the absence of its node is one problem. It may have rested until the node was known to run.
+        let is_blamed_in_absence =
+            evidence.contact() == Contact::Lost && self.experience.failing_nodes.contains_key(&node);
+        let failing_calls = if !is_blamed_in_absence {
             seen(&tracks.failing_calls, failing_calls)
+        } else if tracks.is_unreachable() {
+            failing_calls
+        } else {
+            Finding::Unknown
         };
         tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);
         tracks.failing_calls.backdate(fails_calls_since);

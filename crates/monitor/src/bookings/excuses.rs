@@ -82,6 +82,13 @@ pub fn is_restarted_since(node: usize, at: Timestamp, status: &Status) -> bool {
     status.nodes.get(node).is_some_and(|node| node.process.is_newer_than(at))
 }
 
+/// Returns whether the process of a node may have ended. One that its peers reach may serve through another gateway, whose record
+/// then refutes its absence.
+pub fn may_have_ended(node: &NodeStatus) -> bool {
+    let is_known_to_run = node.contact == Contact::Lost && node.problems.iter().any(|one| one.fault.is_unreachable());
+    node.process.may_have_ended() && !is_known_to_run
+}
+
 /// Returns whether the node is gone, or out of the gateway's reach. The checks show when that is over.
 pub fn is_lost(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return false };

@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, Timestamp};
 use monitor::{
-    Account, Attempt, Key, Ledger, Monitor, Observation, Outcome, PeerReport, Read, ReadAttempt, ReadOutcome, Reply,
-    Standing, Step, Verdict,
+    Account, Attempt, Key, Ledger, Monitor, Observation, Outcome, PeerReport, PeerTest, Read, ReadAttempt, ReadOutcome,
+    Reply, Standing, Step, Verdict,
 };
 
 use crate::observer::Observer;
@@ -249,6 +249,19 @@ fn the_uptime_of_another_node_that_answers_in_its_place_does_not_clear_it() {
     (gateway.author, gateway.uptime) = (2, Some(Duration::ZERO));
     gateway.pass(1);
     assert!(gateway.distrusts());
+}
+
+/// Regression test: another gateway refuted its absence, so nothing was shown, and the node counted as a spare.
+#[test]
+fn a_node_that_refuses_the_gateway_stays_blamed_while_its_peers_reach_it() {
+    let mut gateway = Gateway::charging(Case::Seats, Some(LONG_AGO));
+    gateway.miss(FailureReason::Network, 6);
+    for _ in 0..15 {
+        let tests = vec![PeerTest { peer: 1, passed: Some(true), is_own: true, at: gateway.observer.now }];
+        gateway.observer.nodes[0].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+        gateway.miss(FailureReason::Network, 1);
+    }
+    assert!(gateway.observer.status().problem(Key::FailingCalls(1)).is_some());
 }
 
 #[test]
