@@ -38,6 +38,10 @@ impl Leadership {
         }
     }
 
+    pub fn has_taken_last_write(&self, node: NodeId) -> bool {
+        self.last_writer == Some(node)
+    }
+
     /// Returns the turn of `node` among those that have not confirmed the last write that they received.
     pub fn unconfirmed_turn(&self, node: NodeId) -> Option<usize> {
         self.unconfirmed.iter().position(|other| *other == node)

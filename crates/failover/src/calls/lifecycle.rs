@@ -252,13 +252,15 @@ impl Failover {
     }
 
     /// Takes a token from the retry budget unless the retry is free, and returns whether the retry may be made. A call's
-    /// first retry is free if its destination, the node at `index`, is known to be healthy.
+    /// first retry is free if its destination, the node at `index`, is known to be healthy, or has taken the last write
+    /// and gets another.
     fn pay_for_retry(&mut self, call: &mut Call, index: usize) -> bool {
         if call.retries.next_is_free {
             call.retries.next_is_free = false;
             return true;
         }
-        if !call.retries.has_retried && self.nodes[index].is_known_healthy() {
+        let takes_writes = !call.spec.read && self.leadership.has_taken_last_write(self.nodes[index].id);
+        if !call.retries.has_retried && (self.nodes[index].is_known_healthy() || takes_writes) {
             return true;
         }
         // Every write may have to go there, and none of them would refill the budget.

@@ -11,6 +11,7 @@ use crate::call::AttemptReason;
 use crate::ids::{AttemptId, CallId, NodeId};
 use crate::outcome::FailureReason;
 use crate::snapshot::Counter;
+use crate::stats::Class;
 use crate::time::Timestamp;
 
 impl Failover {
@@ -86,7 +87,11 @@ impl Failover {
             Some(transfer) if transfer.is_stalled => false,
             // A body that is arriving counts for more than what has happened to other requests to its node.
             Some(transfer) if transfer.has_full_packet() => true,
-            _ => self.nodes.get_by_id(attempt.node).is_some_and(|node| node.is_usable_or_half_open()),
+            _ => self.nodes.get_by_id(attempt.node).is_some_and(|node| {
+                // A node that answers reads with errors may be the only one that takes writes.
+                let errs = matches!(node.health.reason, Some(FailureReason::Status(500) | FailureReason::Malformed));
+                node.is_usable_or_half_open() || (errs && attempt.class == Class::Write)
+            }),
         }
     }
 }

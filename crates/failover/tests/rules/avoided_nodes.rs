@@ -34,6 +34,15 @@ fn after_reads(nodes: Vec<Behaviour>, name_leader: bool, seed: u64) -> World {
     world
 }
 
+/// Sends a node that fails reads enough of them to become unusable, as calls from this number on.
+fn fail_trials(world: &mut World, node: usize, first: u64) {
+    let node = world.core.node_at(node).expect("a node");
+    for trial in (first..first + 3).map(CallId) {
+        world.command(|core, now| core.submit_trial(trial, CallSpec::READ, node, now));
+        world.advance(20);
+    }
+}
+
 fn finish(world: &mut World, call: CallId) -> Completion {
     while !world.done.contains_key(&call) {
         world.advance_with_trials(50);
@@ -102,6 +111,39 @@ fn the_way_of_a_write_to_an_avoided_node_costs_no_token() {
     }
 }
 
+/// Regression test: its reads kept failing, so each booking spent a token on it, and the sixth waited 14 s.
+#[test]
+fn the_retry_of_a_write_on_the_node_that_has_taken_the_last_one_costs_no_token() {
+    let mut world =
+        after_reads(vec![writes_get(500), Behaviour::Answers { after_ms: 20 }, Behaviour::Refuses], true, 1);
+    world.core.offer_trials(false);
+    assert!(is_taken_by(1, &write(&mut world, Replay::Keyed)));
+
+    world.nodes[1] = fails_reads(Behaviour::OnlyHealthIsWell);
+    world.command(|core, now| core.switch_to_node(1, now)).expect("a node");
+    world.run(CallSpec::READ);
+    assert_eq!(world.last_path(), [1, 0]);
+
+    let (tokens, _) = world.core.tokens();
+    write(&mut world, Replay::Keyed);
+    assert_eq!((world.last_path(), world.core.tokens().0), (vec![0, 1], tokens));
+}
+
+/// Regression test: the booking was taken from the only node that would have made it, and failed at the others.
+#[test]
+fn a_write_stays_at_a_node_that_is_failed_for_answering_reads_with_errors_meanwhile() {
+    let mut world = after_reads(vec![Behaviour::Answers { after_ms: 200 }, writes_get(500), writes_get(500)], true, 1);
+    let call = world.submit(CallSpec::write(Replay::Keyed));
+    world.advance(10);
+
+    world.nodes[0] = fails_reads(Behaviour::OnlyHealthIsWell);
+    fail_trials(&mut world, 0, 1_000);
+    assert!(!world.state(0).usable());
+
+    assert!(is_taken_by(0, &finish(&mut world, call)));
+    assert_eq!(world.path(call), [0]);
+}
+
 /// Regression test: a read failed it again during its probation, and all bookings failed until its next probe, 17 s later.
 #[test]
 fn the_only_node_that_takes_writes_goes_on_getting_them_however_often_it_fails_reads() {
@@ -113,11 +155,7 @@ fn the_only_node_that_takes_writes_goes_on_getting_them_however_often_it_fails_r
             assert!(is_taken_by(1, &write), "seed {seed}, write {number}: {write:?}");
 
             if world.state(1) == NodeState::Recovering {
-                let node = world.core.node_at(1).expect("a node");
-                for trial in (0..3).map(|trial| CallId(1_000 + 3 * number + trial)) {
-                    world.command(|core, now| core.submit_trial(trial, CallSpec::READ, node, now));
-                    world.advance(50);
-                }
+                fail_trials(&mut world, 1, 1_000 + 3 * number);
                 assert_eq!(world.state(1), NodeState::Failed);
             }
         }
