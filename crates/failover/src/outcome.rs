@@ -51,6 +51,14 @@ pub enum FailureReason {
     StreamLost,
 }
 
+impl FailureReason {
+    /// Returns whether only a node itself fails a request like that. A proxy in its place says 502 to 504.
+    #[doc(hidden)]
+    pub const fn is_own_error(self) -> bool {
+        matches!(self, Self::Status(500) | Self::Malformed)
+    }
+}
+
 /// Whether a request may be sent a second time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Replay {

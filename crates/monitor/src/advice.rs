@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use failover::FailureReason;
 
-use crate::observation::is_own_error;
 use crate::{Bookings, Contact, Elsewhere, Failing, FailsAt, Fault, Group, Key, NodeStatus, Problem, Status};
 
 /// Of those with the same stake, the most useful comes first.
@@ -230,7 +229,7 @@ impl Status {
         let remedy = match (fault, status.failure) {
             // The others elect a leader as soon as it is silent.
             (Fault::UnreachableLeader, _) if majority.can_elect && is_missed_everywhere => Remedy::Stop,
-            (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
+            (_, Some(reason)) if reason.is_own_error() => Remedy::ReadLog,
             _ if fault.is_unreachable() || status.elsewhere.is_reached() => Remedy::RepairLink,
             // It may be loading its data, which a restart would begin anew.
             (_, Some(FailureReason::Status(503))) => Remedy::Unknown,

@@ -377,7 +377,7 @@ impl NodeFacts {
 
     /// Returns whether the node itself has answered the last check with an error.
     pub(crate) fn has_erred(&self) -> bool {
-        self.check.and_then(|check| check.result.err()).is_some_and(is_own_error)
+        self.check.and_then(|check| check.result.err()).is_some_and(FailureReason::is_own_error)
     }
 
     /// Returns whether the last check failed for a reason that waiting longer would not have changed.
@@ -385,11 +385,6 @@ impl NodeFacts {
         let failure = self.check.and_then(|check| check.result.err());
         !matches!(failure, None | Some(FailureReason::TimedOut | FailureReason::Silent))
     }
-}
-
-/// Returns whether only a node itself fails a request like that. A proxy in its place says 502 to 504.
-pub(crate) const fn is_own_error(reason: FailureReason) -> bool {
-    matches!(reason, FailureReason::Status(500) | FailureReason::Malformed)
 }
 
 /// Returns whether nothing has accepted the connection of a check, at the node or behind its proxy.

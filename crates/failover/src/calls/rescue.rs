@@ -89,7 +89,7 @@ impl Failover {
             Some(transfer) if transfer.has_full_packet() => true,
             _ => self.nodes.get_by_id(attempt.node).is_some_and(|node| {
                 // A node that answers reads with errors may be the only one that takes writes.
-                let errs = matches!(node.health.reason, Some(FailureReason::Status(500) | FailureReason::Malformed));
+                let errs = node.last_probe_succeeded() && node.health.reason.is_some_and(FailureReason::is_own_error);
                 node.is_usable_or_half_open() || (errs && attempt.class == Class::Write)
             }),
         }

@@ -2,7 +2,7 @@
 
 use failover::{Answer, CallId, CallResult, CallSpec, Completion, Duration, NodeState, Policy, Replay, Role};
 
-use crate::world::{Behaviour, World, report, urls, writes_get};
+use crate::world::{Behaviour, World, report, status, urls, writes_get};
 
 fn denies(leader: Option<usize>) -> Behaviour {
     let leader_url = leader.map(|node| format!("http://node-{node}").into());
@@ -142,6 +142,20 @@ fn a_write_stays_at_a_node_that_is_failed_for_answering_reads_with_errors_meanwh
 
     assert!(is_taken_by(0, &finish(&mut world, call)));
     assert_eq!(world.path(call), [0]);
+}
+
+/// Regression test: it was taken for a node that fails only reads, and the booking waited for its timeout.
+#[test]
+fn a_write_is_rescued_from_a_node_that_answers_its_probes_with_errors_too() {
+    let mut world = World::healthy(3);
+    world.nodes[0] = Behaviour::Hangs;
+    let call = world.submit(CallSpec::write(Replay::Keyed));
+    world.advance(10);
+
+    world.nodes[0] = status(500);
+    world.round();
+    let write = finish(&mut world, call);
+    assert!(!is_taken_by(0, &write) && write.waited < Duration::from_secs(1), "{write:?}");
 }
 
 /// Regression test: a read failed it again during its probation, and all bookings failed until its next probe, 17 s later.
