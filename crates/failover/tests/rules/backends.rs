@@ -36,7 +36,6 @@ fn a_redirect_is_not_followed_and_what_may_be_repeated_goes_to_the_next_node() {
     }
 }
 
-/// Regression test: every attempt at a booking went to the same follower, so that booking was never possible.
 /// Regression test: both had left a write unconfirmed, and all further ones went to the former leader, which was cut off.
 #[test]
 fn nodes_that_have_all_left_a_write_unconfirmed_get_the_next_ones_in_turn() {
@@ -54,6 +53,7 @@ fn nodes_that_have_all_left_a_write_unconfirmed_get_the_next_ones_in_turn() {
     }
 }
 
+/// Regression test: every attempt at a booking went to the same follower, so that booking was never possible.
 #[test]
 fn after_a_write_that_a_node_did_not_confirm_the_next_one_goes_to_another_node() {
     for refusal in [Behaviour::Withheld, writes_get(500), writes_get(307)] {
