@@ -174,6 +174,16 @@ impl Failover {
         }
     }
 
+    /// Handles a read that was meant for the leader, and that `node` has served. A follower does so without saying that it is none,
+    /// so only its report can tell who has replaced a leader that was lost.
+    pub(super) fn note_read_for_leader(&mut self, node: NodeId, now: Timestamp) {
+        let Some(index) = self.nodes.index_of(node) else { return };
+        let reports_role = self.nodes[index].reported.health.as_ref().is_some_and(|health| health.role.is_some());
+        if reports_role && self.leader() != Some(index) {
+            self.refresh_leader_reports(node, None, now);
+        }
+    }
+
     /// Probes the nodes whose reports about the leader are out of date, at most once a second each.
     fn refresh_leader_reports(&mut self, from: NodeId, hint: Option<usize>, now: Timestamp) {
         if !self.page.visible {

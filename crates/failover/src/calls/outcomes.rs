@@ -76,10 +76,12 @@ impl Failover {
             self.probe_for_quorum(index, now);
         }
 
-        if let Some(call) = self.calls.get_mut(&attempt.call) {
-            call.election.saw_unexplained_error |= answer.may_be_due_to_election();
-            if call.spec.target == Target::Leader && answer.is_2xx() {
-                self.leadership.write_confirmed(attempt.node);
+        let Some(call) = self.calls.get_mut(&attempt.call) else { return };
+        call.election.saw_unexplained_error |= answer.may_be_due_to_election();
+        if call.spec.target == Target::Leader && answer.is_2xx() {
+            match attempt.class {
+                Class::Write => self.leadership.write_confirmed(attempt.node),
+                Class::Read => self.note_read_for_leader(attempt.node, now),
             }
         }
     }
@@ -127,7 +129,7 @@ impl Failover {
         self.current_node.note_caller_wait(now.since(call.submitted));
         self.attribute_outcome(&mut call, &attempt, outcome, now);
 
-        if call.spec.target == Target::Leader && outcome.leaves_write_unconfirmed() {
+        if call.spec.target == Target::Leader && attempt.class == Class::Write && outcome.leaves_write_unconfirmed() {
             self.leadership.write_unconfirmed(attempt.node);
         }
         if *outcome == NETWORK_ERROR && attempt.transfer.is_some() {

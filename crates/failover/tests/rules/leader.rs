@@ -1,6 +1,6 @@
 //! The search for the leader: through hints, the node that applied the last write, elections, and circular hints.
 
-use failover::{Answer, CallFailure, CallSpec, NodeState, NodeUrl, Replay, Role};
+use failover::{Answer, CallFailure, CallSpec, NodeState, NodeUrl, Replay, Role, Target};
 
 use crate::world::{Behaviour, World, answered, failure, report, status, writes_get};
 
@@ -100,6 +100,63 @@ fn whoever_applied_the_last_write_is_asked_first_until_it_denies() {
     assert!(answered(&world.run(CallSpec::write(Replay::Once))));
     assert!(answered(&world.run(CallSpec::write(Replay::Once))));
     assert_eq!(world.last_path(), [1]);
+}
+
+const READ_FOR_LEADER: CallSpec = CallSpec { target: Target::Leader, ..CallSpec::READ };
+
+/// Regression test: for up to 15 s after an election, `/live` showed the count of a follower as that of the leader.
+#[test]
+fn reads_for_a_leader_that_was_lost_soon_find_the_next_one() {
+    let reports = |leader: u64, term| {
+        let role = |node| if node == leader { Role::Leader } else { Role::Follower };
+        Vec::from_iter((0..3).map(|node| Some(report(node, role(node), term, leader))))
+    };
+    for (leader, how) in
+        [1, 2].into_iter().flat_map(|leader| [(leader, Behaviour::Hangs), (leader, Behaviour::Refuses)])
+    {
+        let mut world = World::reporting(reports(0, 1), 1);
+        world.nodes[0] = how.clone();
+        world.run(READ_FOR_LEADER);
+        world.advance(1_000);
+
+        world.reports = reports(leader, 2);
+        for _ in 0..2 {
+            world.advance(1_000);
+            world.run(READ_FOR_LEADER);
+        }
+        assert_eq!(world.last_path(), [leader as usize], "{how:?}");
+    }
+}
+
+#[test]
+fn reads_for_the_leader_cause_no_probes_while_it_serves_them_or_no_node_reports_its_role() {
+    let with_roles =
+        [Role::Leader, Role::Follower].into_iter().zip(0..).map(|(role, node)| Some(report(node, role, 1, 0)));
+    for mut world in [World::reporting(with_roles.collect(), 1), World::healthy(2)] {
+        let probes = world.probes.len();
+        for _ in 0..3 {
+            world.advance(1_500);
+            world.run(READ_FOR_LEADER);
+        }
+        assert_eq!(world.probes.len(), probes);
+    }
+}
+
+/// Regression test: a follower that had served the figures of `/live` was taken for the leader, and got the next booking.
+#[test]
+fn a_read_for_the_leader_does_not_change_where_writes_go() {
+    let mut world = World::healthy(3);
+    (world.nodes[0], world.nodes[1]) = (denies(None), denies(None));
+    assert!(answered(&world.run(CallSpec::write(Replay::Once))));
+
+    world.revive(0);
+    world.revive(1);
+    world.nodes[2] = status(500);
+    assert!(answered(&world.run(READ_FOR_LEADER)));
+
+    world.revive(2);
+    world.run(CallSpec::write(Replay::Once));
+    assert_eq!(world.last_path(), [2]);
 }
 
 /// The error contains the required node's own message, or says that it could not serve the call. Other nodes are
