@@ -119,7 +119,11 @@ impl Run {
 
     fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
         let listed = nodes.iter().map(|node| (&node.key, &node.upstream.address));
-        now.since(self.reviewed) <= LONGEST_STEP && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
+        !self.has_paused(now) && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
+    }
+
+    fn has_paused(&self, now: Timestamp) -> bool {
+        now.since(self.reviewed) > LONGEST_STEP
     }
 }
 
@@ -201,7 +205,7 @@ impl Observer {
             if let Some(record) = &mut self.record {
                 self.run.resume(&record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
             }
-            if !before.nodes.is_empty() && now.since(reviewed) > LONGEST_STEP {
+            if !before.nodes.is_empty() && before.has_paused(now) {
                 self.run.monitor.disregard_earlier_checks(now);
             }
             // Another gateway may resume failures that this one has seen end.
