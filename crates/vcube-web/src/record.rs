@@ -395,9 +395,7 @@ mod tests {
     /// Regression test: the node was out of service or absent, so no entry had its blame, and it returned as a healthy one.
     #[test]
     fn what_is_held_against_a_node_is_handed_to_the_next_process_for_ten_minutes() {
-        let grounds =
-            Errand::ALL.map(Ground::Blame).into_iter().chain([Ground::Suspicion, Ground::Hearsay, Ground::Cleared]);
-        let against = |node| Vec::from_iter(grounds.clone().map(|ground| Charge { node, ground, at: second(4) }));
+        let against = |node| Vec::from_iter(Ground::all().map(|ground| Charge { node, ground, at: second(4) }));
         let (mut record, status) = (record(), steady(2));
         record.follow(&Review { charges: against(1), ..review(&status, 10) });
 
@@ -413,7 +411,12 @@ mod tests {
                 |(name, address): (&str, &str)| Machine { name: Some(name.into()), address: address.into(), id: None };
             list.map(|node| (node.1.to_owned(), machine(node))).into()
         };
-        let lists = [([("x", "b"), ("y", "a")], 0), ([("y", "c"), ("x", "d")], 1), ([("y", "b"), ("z", "a")], 1)];
+        let lists = [
+            ([("x", "b"), ("y", "a")], 0),
+            ([("y", "c"), ("x", "d")], 1),
+            ([("y", "b"), ("z", "a")], 1),
+            ([("z", "a"), ("x", "d")], 1),
+        ];
         for (list, charged) in lists {
             let mut record = record();
             record.begin_run(named([("x", "a"), ("y", "b")]), second(1));

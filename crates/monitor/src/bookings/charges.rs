@@ -36,9 +36,12 @@ impl Ground {
         }
     }
 
+    pub fn all() -> impl Iterator<Item = Self> {
+        Errand::ALL.map(Self::Blame).into_iter().chain([Self::Suspicion, Self::Hearsay, Self::Cleared])
+    }
+
     pub fn named(name: &str) -> Option<Self> {
-        let others = [Self::Suspicion, Self::Hearsay, Self::Cleared];
-        Errand::ALL.map(Self::Blame).into_iter().chain(others).find(|ground| ground.as_str() == name)
+        Self::all().find(|ground| ground.as_str() == name)
     }
 }
 
@@ -49,7 +52,7 @@ impl Ledger {
                 Standing::Blamed if self.suspects.get(&node)?.is_hearsay() => Ground::Hearsay,
                 Standing::Blamed => Ground::Blame(Errand::Booking),
                 Standing::Cleared => Ground::Cleared,
-                // The next run sees that by the node's uptime.
+                // The next run sees that by the node's uptime. Without one it was a guess, which others need not believe.
                 Standing::Restarted => return None,
             };
             Some(Charge { node, ground, at })

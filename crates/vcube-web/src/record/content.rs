@@ -1,19 +1,22 @@
 //! The record in memory, bounded in age and size.
 
 mod anchor;
+mod handover;
 mod join;
+mod machines;
 
 use std::collections::{BTreeSet, VecDeque};
-use std::time::Duration;
 
-use failover::Timestamp;
-use monitor::{Charge, Ground, Needs};
+use monitor::Needs;
 use serde::{Deserialize, Serialize};
-use status_record::{Entry, FORMAT, Kind, LastRun, MOST_NOTABLE, Page, Storage};
+use status_record::{Entry, FORMAT, Kind, MOST_NOTABLE, Page, Storage};
 
 use crate::attempts::Attempts;
 use anchor::Anchor;
+use handover::StoredCharge;
 pub use join::Unsaved;
+pub use machines::Machine;
+use machines::places_of;
 
 pub const MINUTE_MS: u64 = 60_000;
 const KEPT_MS: u64 = 90 * 24 * 60 * MINUTE_MS;
@@ -65,44 +68,6 @@ pub struct Head {
     /// Earlier versions do not say.
     #[serde(default)]
     charges: Option<Vec<StoredCharge>>,
-}
-
-/// A [`Charge`] against one of [`Head::machines`].
-#[derive(Clone, Serialize, Deserialize)]
-struct StoredCharge {
-    machine: usize,
-    ground: String,
-    /// The time from it to [`Head::watched_until`], which a correction of the clock does not change.
-    age_ms: u64,
-}
-
-#[derive(Clone, Serialize, Deserialize)]
-pub struct Machine {
-    pub name: Option<String>,
-    pub address: String,
-    /// The id in the cluster that it has last told at this address. Earlier versions do not say.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub id: Option<String>,
-}
-
-impl Machine {
-    /// Takes the `newer` description of the same machine. Its id is kept for as long as its address.
-    fn update(&mut self, newer: Self) {
-        let known_id = self.id.take().filter(|_| self.address == newer.address);
-        *self = Self { id: newer.id.or(known_id), ..newer };
-    }
-}
-
-/// Returns the place of each of the `nodes` among the known `machines`, by its name or else by its address.
-fn places_of(nodes: &[Machine], machines: &[Machine]) -> Vec<Option<usize>> {
-    let mut places = Vec::new();
-    for node in nodes {
-        let free = || machines.iter().enumerate().filter(|(place, _)| !places.contains(&Some(*place)));
-        let by_name = free().find(|(_, known)| node.name.is_some() && known.name == node.name);
-        let known = by_name.or_else(|| free().find(|(_, known)| known.address == node.address));
-        places.push(known.map(|(place, _)| place));
-    }
-    places
 }
 
 impl Content {
@@ -174,30 +139,6 @@ impl Content {
         self.listed.iter().map(|place| self.head.machines[*place].id.clone()).collect()
     }
 
-    /// Takes needs whose nodes are positions in the list.
-    pub fn note_needs(&mut self, needs: &Needs) {
-        let address = |node: &usize| self.head.machines[self.listed[*node]].address.clone();
-        self.head.relied_on = needs.groups.iter().map(|group| group.iter().map(address).collect()).collect();
-        self.head.stand_ins = needs.stand_ins.iter().map(address).collect();
-    }
-
-    /// Returns those needs, with the `position` of each address that has one.
-    fn needs(&self, position: impl Fn(&String) -> Option<usize>) -> Needs {
-        let positions = |addresses: &Vec<String>| BTreeSet::from_iter(addresses.iter().filter_map(&position));
-        let groups = self.head.relied_on.iter().map(positions).filter(|group| !group.is_empty()).collect();
-        Needs { groups, stand_ins: positions(&self.head.stand_ins) }
-    }
-
-    /// Takes what is held against the nodes `now`, which are positions in the list.
-    pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
-        let stored = |charge: &Charge| StoredCharge {
-            machine: self.listed[charge.node],
-            ground: charge.ground.as_str().to_owned(),
-            age_ms: now.since(charge.at).as_millis() as u64,
-        };
-        self.head.charges = Some(charges.iter().map(stored).collect());
-    }
-
     pub fn last_booking(&self) -> Option<u64> {
         self.head.last_booking
     }
@@ -219,33 +160,6 @@ impl Content {
 
     fn note_change(&mut self, from: Unsaved) {
         self.changed = Some(self.changed.map_or(from, |known| known.earlier(from)));
-    }
-
-    /// Returns what a run that watches these `nodes` from now on continues.
-    pub fn last_run(&self, nodes: &[Machine], now_ms: u64, now: Timestamp) -> LastRun {
-        let Head { machines, open, watched_until, .. } = &self.head;
-        let position = |address: &String| nodes.iter().position(|node| node.address == *address);
-        let listed = |entry: &Entry| {
-            let nodes = entry.nodes.iter().filter_map(|place| position(&machines.get(*place)?.address)).collect();
-            Entry { nodes, ..entry.clone() }
-        };
-
-        let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
-        // An entry may be about the way to an address. What travellers have met with goes with its node.
-        let places = places_of(nodes, machines);
-        let node_of = |machine: usize| places.iter().position(|place| *place == Some(machine));
-        let was_at = |address: &String| {
-            let mut watched = open.iter().filter(|entry| entry.kind == Kind::Watched).flat_map(|run| &run.nodes);
-            node_of(*watched.find(|place| machines.get(**place).is_some_and(|known| known.address == *address))?)
-        };
-        let charge = |stored: &StoredCharge| {
-            let node = node_of(stored.machine)?;
-            let at = ended.saturating_sub(Duration::from_millis(stored.age_ms));
-            Some(Charge { node, ground: Ground::named(&stored.ground)?, at })
-        };
-        let charges = self.head.charges.as_ref().map(|all| all.iter().filter_map(charge).collect());
-        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(was_at), charges, ended };
-        last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
     }
 
     pub fn confirm_saved(&mut self, below: u64) {

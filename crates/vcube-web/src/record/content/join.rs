@@ -8,7 +8,8 @@ use std::ops::Range;
 
 use status_record::{Entry, Kind};
 
-use super::{Content, MINUTE_MS, Machine};
+use super::machines::complete_places;
+use super::{Content, MINUTE_MS};
 use crate::attempts::Attempts;
 
 /// Where a file begins to differ from the memory.
@@ -95,14 +96,7 @@ impl Content {
             own_nodes.zip(&run.nodes).for_each(|(own, place)| assign(*own, *place));
         }
 
-        let by_name = |one: &Machine, other: &Machine| one.name.is_some() && one.name == other.name;
-        let by_address = |one: &Machine, other: &Machine| one.address == other.address;
-        for is_same in [by_name, by_address] {
-            for (own, machine) in self.head.machines.iter().enumerate() {
-                let same = stored.head.machines.iter().enumerate().filter(|(_, known)| is_same(machine, known));
-                same.for_each(|(place, _)| assign(own, place));
-            }
-        }
+        complete_places(&mut places, &self.head.machines, &stored.head.machines);
         places
     }
 

@@ -1,0 +1,73 @@
+//! What one run hands to the next: its open entries, what travellers need, and what is held against the nodes.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use failover::Timestamp;
+use monitor::{Charge, Ground, Needs};
+use serde::{Deserialize, Serialize};
+use status_record::{Entry, Kind, LastRun};
+
+use super::{Content, Head, Machine, places_of};
+
+/// A [`Charge`] against one of [`Head::machines`].
+#[derive(Clone, Serialize, Deserialize)]
+pub struct StoredCharge {
+    pub machine: usize,
+    ground: String,
+    /// The time from it to [`Head::watched_until`], which a correction of the clock does not change.
+    age_ms: u64,
+}
+
+impl Content {
+    /// Takes needs whose nodes are positions in the list.
+    pub fn note_needs(&mut self, needs: &Needs) {
+        let address = |node: &usize| self.head.machines[self.listed[*node]].address.clone();
+        self.head.relied_on = needs.groups.iter().map(|group| group.iter().map(address).collect()).collect();
+        self.head.stand_ins = needs.stand_ins.iter().map(address).collect();
+    }
+
+    /// Returns those needs, with the `position` of each address that has one.
+    pub(super) fn needs(&self, position: impl Fn(&String) -> Option<usize>) -> Needs {
+        let positions = |addresses: &Vec<String>| BTreeSet::from_iter(addresses.iter().filter_map(&position));
+        let groups = self.head.relied_on.iter().map(positions).filter(|group| !group.is_empty()).collect();
+        Needs { groups, stand_ins: positions(&self.head.stand_ins) }
+    }
+
+    /// Takes what is held against the nodes `now`, which are positions in the list.
+    pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
+        let stored = |charge: &Charge| StoredCharge {
+            machine: self.listed[charge.node],
+            ground: charge.ground.as_str().to_owned(),
+            age_ms: now.since(charge.at).as_millis() as u64,
+        };
+        self.head.charges = Some(charges.iter().map(stored).collect());
+    }
+
+    /// Returns what a run that watches these `nodes` from now on continues.
+    pub fn last_run(&self, nodes: &[Machine], now_ms: u64, now: Timestamp) -> LastRun {
+        let Head { machines, open, watched_until, .. } = &self.head;
+        let position = |address: &String| nodes.iter().position(|node| node.address == *address);
+        let listed = |entry: &Entry| {
+            let nodes = entry.nodes.iter().filter_map(|place| position(&machines.get(*place)?.address)).collect();
+            Entry { nodes, ..entry.clone() }
+        };
+
+        let ended = now.saturating_sub(Duration::from_millis(now_ms.saturating_sub(*watched_until)));
+        // An entry may be about the way to an address. What travellers have met with goes with its node.
+        let places = places_of(nodes, machines);
+        let node_of = |machine: usize| places.iter().position(|place| *place == Some(machine));
+        let was_at = |address: &String| {
+            let mut watched = open.iter().filter(|entry| entry.kind == Kind::Watched).flat_map(|run| &run.nodes);
+            node_of(*watched.find(|place| machines.get(**place).is_some_and(|known| known.address == *address))?)
+        };
+        let charge = |stored: &StoredCharge| {
+            let node = node_of(stored.machine)?;
+            let at = ended.saturating_sub(Duration::from_millis(stored.age_ms));
+            Some(Charge { node, ground: Ground::named(&stored.ground)?, at })
+        };
+        let charges = self.head.charges.as_ref().map(|all| all.iter().filter_map(charge).collect());
+        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(was_at), charges, ended };
+        last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
+    }
+}
