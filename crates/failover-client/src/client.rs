@@ -35,6 +35,8 @@ pub(crate) struct ClientState {
     pub identity_was_accepted: Cell<bool>,
     /// Whether these nodes require a token even for public data.
     pub requires_identity: Cell<bool>,
+    /// The last read that they have served without one.
+    pub public_path: RefCell<Option<Rc<str>>>,
     /// `false` if the client was built for a browser where there is none.
     pub has_transport: Cell<bool>,
 }
@@ -55,6 +57,7 @@ impl Client {
             token_issuer: Cell::new(None),
             identity_was_accepted: Cell::new(false),
             requires_identity: Cell::new(false),
+            public_path: RefCell::default(),
             has_transport: Cell::new(true),
         }))
     }

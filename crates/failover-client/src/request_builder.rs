@@ -209,10 +209,19 @@ impl RequestBuilder {
                 return Err(error);
             }
 
+            let public_path = crate::vcube::interception::public_path(&request);
             let response = match only_node {
                 Some(index) => client.0.driver.send_to_node(index, &request, &caller).await?,
                 None => client.execute(request, caller).await?,
             };
+
+            if public_path.is_some()
+                && crate::vcube::is_json(&response)
+                && response.is_success()
+                && !client.0.requires_identity.get()
+            {
+                client.0.public_path.replace(public_path);
+            }
 
             // The layers below pass on a 4xx whose body was too large, because its status is enough for them.
             if response.payload.is_too_large {

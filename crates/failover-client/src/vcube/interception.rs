@@ -1,8 +1,10 @@
 //! Goes around nodes in front of which something refuses everybody.
 //!
 //! A firewall, or a proxy whose key has changed, answers with 401 or 403 and often in JSON, as a node does. It gives itself away
-//! by refusing the node's health check too. Such a refusal says nothing about the user, and the request goes to another node.
+//! by refusing what needs no credentials too: the node's health check or, since many let that through, a public read that was served
+//! before. Such a refusal says nothing about the user, and the request goes to another node.
 
+use std::rc::Rc;
 use std::time::Duration;
 
 use failover::{NodeId, Timestamp};
@@ -16,6 +18,8 @@ use crate::{Client, Error};
 
 /// If this many nodes refuse a request, the same firewall stands in front of all.
 const MAX_NODES_TRIED: usize = 5;
+/// Only the status of a check counts, and a public list may be long.
+const MAX_CHECK_BYTES: usize = 16 * 1024;
 
 /// The calls that are made for one request. They share its timeout, and what they find out about the nodes.
 pub(super) struct Calls<'a> {
@@ -65,21 +69,38 @@ impl<'a> Calls<'a> {
         Some(self.timeout?.saturating_sub(self.client.now().since(self.started_at)))
     }
 
-    /// Returns the node of a `refusal` if its health check is now refused with the same status, although that needs no credentials.
+    /// Returns the node of a `refusal` if it now refuses with the same status what is known to need no credentials.
     async fn intercepted_node(&self, refused: &CallRequest, refusal: &Response) -> Option<NodeId> {
-        let is_health_public = self.client.features().is_some();
-        if !is_auth_error(refusal.status) || has_contract_code(refusal) || !is_health_public {
+        if !is_auth_error(refusal.status) || has_contract_code(refusal) {
             return None;
         }
 
+        let health_path = self.client.features().map(|_| Rc::from(&*refused.protocol.health_path));
+        let public_path = self.client.0.public_path.borrow().clone();
+        for path in health_path.into_iter().chain(public_path) {
+            if self.status_without_credentials(&path, refused, refusal).await? == refusal.status {
+                return refusal.node_id();
+            }
+        }
+        None
+    }
+
+    async fn status_without_credentials(&self, path: &str, refused: &CallRequest, refusal: &Response) -> Option<u16> {
         let driver = &self.client.0.driver;
         let attempt_timeout = driver.read(|core, _| core.policy().attempt_timeout);
         let check = CallRequest {
             access: Access::Anonymous,
             timeout: self.time_left().map(|left| left.min(attempt_timeout)),
-            ..CallRequest::new("GET", &refused.protocol.health_path, refused.protocol.clone())
+            max_body_bytes: MAX_CHECK_BYTES,
+            ..CallRequest::new("GET", path, refused.protocol.clone())
         };
         let response = driver.send_to_url(refusal.call.node_url.clone()?, &check, &None).await.ok()?;
-        refusal.node_id().filter(|_| response.status == refusal.status)
+        Some(response.status)
     }
+}
+
+/// Returns the path of a request that, if it is served, shows what the nodes give to everybody.
+pub(crate) fn public_path(request: &CallRequest) -> Option<Rc<str>> {
+    let is_plain_read = &*request.method == "GET" && !request.is_slow && *request.path != *request.protocol.health_path;
+    (request.access == Access::Public && is_plain_read).then(|| Rc::clone(&request.path))
 }

@@ -5,7 +5,7 @@ pub(crate) mod answer;
 mod body;
 pub(crate) mod decode;
 pub(crate) mod error;
-mod interception;
+pub(crate) mod interception;
 pub(crate) mod lenient;
 pub(crate) mod long_list;
 pub(crate) mod refusal;

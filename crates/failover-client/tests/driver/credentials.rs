@@ -129,6 +129,46 @@ fn a_refusal_of_everybody_at_all_nodes_is_neither_the_end_of_a_session_nor_a_wro
     }
 }
 
+/// Like [`behind_barriers`], after a public read. These barriers let health checks through.
+fn behind_barriers_with_open_checks(shut: &[usize], status: u16, body: &'static str) -> Stage {
+    let mut stage = behind_barriers(&[], status, body);
+    assert_eq!(read(&mut stage, RequestBuilder::public), Ok(()));
+    shut.iter().for_each(|node| stage.script(*node, healthy(move |_| json(status, body))));
+    stage
+}
+
+/// Regression test: a proxy asked for its key everywhere but at `/api/health`, and signed the administrator out.
+#[test]
+fn a_barrier_that_lets_health_checks_through_gives_itself_away_by_refusing_a_public_read() {
+    let intercepted = ApiError::Refused { status: 403, code: Some("intercepted".into()), message: None };
+    for (status, body) in BARRIERS {
+        let mut stage = behind_barriers_with_open_checks(&[0, 2], status, body);
+        assert_eq!(errands(&mut stage), [Ok(()), Ok(()), Ok(())], "{status} {body}");
+
+        let mut stage = behind_barriers_with_open_checks(&[0, 1, 2], status, body);
+        assert_eq!(errands(&mut stage), [(); 3].map(|()| Err(intercepted.clone())), "{status} {body}");
+    }
+}
+
+#[test]
+fn a_session_ends_with_refusals_that_spare_public_reads_or_at_nodes_that_have_none() {
+    for has_public_reads in [true, false] {
+        let mut stage = behind_barriers(&[], 403, FORBIDDEN);
+        let mut script = |is_session_valid: bool| {
+            let answer = move |request: &Request| {
+                let has_token = request.headers().any(|(name, _)| name.eq_ignore_ascii_case("authorization"));
+                let is_served = if has_token { is_session_valid } else { has_public_reads };
+                if is_served { json(200, "[]") } else { json(403, FORBIDDEN) }
+            };
+            (0..3).for_each(|node| stage.script(node, healthy(answer)));
+            read(&mut stage, if is_session_valid { RequestBuilder::public } else { |read| read })
+        };
+
+        assert_eq!(script(true), Ok(()));
+        assert!(matches!(script(false), Err(ApiError::Unauthorized { .. })), "{has_public_reads}");
+    }
+}
+
 #[test]
 fn a_session_that_the_only_open_node_refuses_has_ended() {
     for (open, shut) in [(0, [1, 2]), (2, [0, 1])] {
