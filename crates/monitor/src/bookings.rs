@@ -417,7 +417,10 @@ impl Ledger {
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
         self.outcomes.forget(|node| status.is_stopped() || is_lost(node, status), now);
 
-        self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
+        // After a pause of the gateway, no node answers until it has been checked again.
+        if status.is_checked() || status.answering() > 0 {
+            self.shutout.follow((!is_stop(status)).then(|| nodes_to_try(status)), now);
+        }
     }
 
     /// Forgets the bookings that earlier processes of the nodes have failed.

@@ -62,7 +62,6 @@ pub use positions::Positions;
 pub use recorder::{Moment, Recorder};
 pub use recurrence::listed;
 pub use replica::{Machines, Replica};
-use resumption::RESUMED_WITHIN_MS;
-pub use resumption::{LastRun, resume, resume_recorder};
+pub use resumption::{LastRun, RESUMED_WITHIN_MS, resume, resume_recorder};
 pub use spans::{OPEN, Spans};
 pub use timeline::Timeline;

@@ -18,6 +18,8 @@ pub struct LastRun {
     pub needs: Needs,
     /// `None` if the run was of an earlier version, which has left only its entries.
     pub charges: Option<Vec<Charge>>,
+    /// The id in the cluster that each node had, as far as it is known.
+    pub ids: Vec<Option<String>>,
     pub ended: Timestamp,
 }
 
@@ -40,6 +42,32 @@ impl LastRun {
                 .retain(|entry| entry.failed_for_ms.is_none() || entry.nodes.iter().any(|node| blamed.contains(node)));
         }
         self
+    }
+
+    /// Moves what travellers have met with to the nodes that have now `told` these ids, and returns whether any has moved. A list in
+    /// which two names are exchanged looks like one in which two nodes have exchanged their addresses.
+    pub fn follow_ids(&mut self, told: &[Option<String>]) -> bool {
+        let mut has_moved = false;
+        for (node, id) in told.iter().enumerate().take(self.ids.len()).filter(|(_, id)| id.is_some()) {
+            let Some(other) = self.ids.iter().position(|known| known == id) else { continue };
+            if self.ids[node] != *id && told.get(other) != Some(id) {
+                self.exchange(node, other);
+                has_moved = true;
+            }
+        }
+        has_moved
+    }
+
+    fn exchange(&mut self, one: usize, other: usize) {
+        let moved = |node: &usize| match *node {
+            node if node == one => other,
+            node if node == other => one,
+            node => node,
+        };
+        self.ids.swap(one, other);
+        self.charges.iter_mut().flatten().for_each(|charge| charge.node = moved(&charge.node));
+        self.needs.groups = self.needs.groups.iter().map(|group| group.iter().map(moved).collect()).collect();
+        self.needs.stand_ins = self.needs.stand_ins.iter().map(moved).collect();
     }
 
     /// Returns what an entry says that its node has failed, which may have been until the end of the run.

@@ -1,6 +1,7 @@
 //! Runs the monitor on what the gateway has found out. `/health`, the log, the metrics and the record follow from its status.
 
 mod pauses;
+mod run;
 #[cfg(test)]
 mod tests;
 mod words;
@@ -8,23 +9,21 @@ mod words;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Key, Ledger, Monitor, Observation, Outcome, ReadAttempt, Status};
-use status_record::{Kind, LastRun};
+use monitor::{Account, Key, Observation, Outcome, ReadAttempt, Status};
+use status_record::RESUMED_WITHIN_MS;
 
 use crate::attempts::{Attempts, Replays};
-use crate::configuration::NodeAddress;
 use crate::node::identity::{Membership, forget_moved_ids};
-use crate::node::{Health, Node, reaches_any};
+use crate::node::{Health, Node};
 use crate::record::{Machine, Record, Review};
-use crate::siblings::{self, Clocks, Latest, Sibling};
-use crate::{clock, locked, maintenance};
+use crate::siblings::{Clocks, Latest, Sibling};
+use crate::{clock, locked};
 pub use pauses::Pauses;
+use run::Run;
 use words::Log;
 
 /// How often the status is brought up to date.
 pub const REVIEW_EVERY: Duration = Duration::from_millis(250);
-/// After a longer time between two reviews, the process has not watched the nodes.
-const LONGEST_STEP: Duration = Duration::from_secs(4);
 
 pub struct Observer {
     run: Run,
@@ -49,82 +48,6 @@ pub struct OwnRefusals {
 pub struct TurnedAway {
     pub is_full: bool,
     pub refuses_pages: bool,
-}
-
-/// A time in which the same nodes are watched without a break.
-struct Run {
-    /// The key and the address of each node.
-    nodes: Vec<(String, NodeAddress)>,
-    /// The id that each has last told, unless it belongs to another cluster.
-    ids: Vec<Option<String>>,
-    reaches_node: Option<bool>,
-    /// Since when this machine has had no socket for the check of some node.
-    unchecked_since: Option<Timestamp>,
-    monitor: Monitor,
-    ledger: Ledger,
-    reviewed: Timestamp,
-    pauses: Pauses,
-}
-
-impl Run {
-    fn new(nodes: &[Node]) -> Self {
-        Self {
-            nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
-            ids: Vec::new(),
-            reaches_node: None,
-            unchecked_since: None,
-            monitor: Monitor::new(nodes.len(), clock::now()),
-            ledger: Ledger::default(),
-            reviewed: clock::now(),
-            pauses: Pauses::default(),
-        }
-    }
-
-    /// Continues what the run before had found, if that has ended a moment ago.
-    fn resume(&mut self, last_run: &LastRun, nodes: &[Node], now: Timestamp) {
-        for node in last_run.open.iter().filter(|entry| entry.kind == Kind::Maintenance).flat_map(|entry| &entry.nodes)
-        {
-            nodes[*node].note_maintenance(true);
-        }
-        (self.monitor, self.ledger) = status_record::resume(last_run, nodes.len(), now);
-    }
-
-    fn observe(
-        &mut self,
-        nodes: &[Node],
-        healths: &[Health],
-        siblings: &[Sibling],
-        record: Option<&Record>,
-    ) -> Vec<Observation> {
-        let listed: Vec<_> = healths.iter().map(Health::listed).collect();
-        self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
-        self.reaches_node = reaches_any(healths);
-        self.unchecked_since = healths.iter().filter_map(|health| health.unchecked_since).min();
-
-        let recorded_ids = record.map(|record| record.complete_ids(&self.ids)).unwrap_or_default();
-        let in_maintenance = maintenance::of(nodes, healths, &recorded_ids, self.monitor.status());
-
-        let mut observations = Vec::new();
-        for (index, is_in_maintenance) in in_maintenance.into_iter().enumerate() {
-            let (node, health) = (&nodes[index], &healths[index]);
-            node.note_maintenance(is_in_maintenance);
-            observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed, &self.pauses)));
-
-            let facts = health.facts.in_maintenance(is_in_maintenance);
-            let facts = facts.reached_elsewhere(siblings::reach(siblings, node));
-            observations.push(Observation::Node(index, facts.missed_elsewhere(siblings::miss(siblings, node))));
-        }
-        observations
-    }
-
-    fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
-        let listed = nodes.iter().map(|node| (&node.key, &node.upstream.address));
-        !self.has_paused(now) && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
-    }
-
-    fn has_paused(&self, now: Timestamp) -> bool {
-        now.since(self.reviewed) > LONGEST_STEP
-    }
 }
 
 impl Observer {
@@ -197,22 +120,9 @@ impl Observer {
         let has_jumped =
             self.record.as_mut().is_some_and(|record| record.follow_clocks(clock::now_ms(), others.as_deref(), now));
         if has_jumped || !self.run.goes_on(nodes, now) {
-            // A name in what the gateways have said may now mean another machine.
-            if !self.run.nodes.is_empty() {
-                siblings.iter().for_each(Sibling::outdate_account);
-            }
-            let before = std::mem::replace(&mut self.run, Run::new(nodes));
-            if let Some(record) = &mut self.record {
-                self.run.resume(&record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
-            }
-            if !before.nodes.is_empty() && before.has_paused(now) {
-                self.run.monitor.disregard_earlier_checks(now);
-            }
-            // Another gateway may resume failures that this one has seen end.
-            if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
-                self.run.ledger.resume_success(at);
-            }
+            self.begin_run(nodes, siblings, now);
         }
+        self.run.follow_ids(nodes, now);
         self.run.reviewed = now;
         self.run.pauses.note(reviewed..now);
 
@@ -251,6 +161,30 @@ impl Observer {
                 unchecked_since: self.run.unchecked_since,
                 now,
             });
+        }
+    }
+
+    fn begin_run(&mut self, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
+        let before = std::mem::replace(&mut self.run, Run::new(nodes));
+        if let Some(record) = &mut self.record {
+            self.run.resume(record.begin_run(nodes.iter().map(machine).collect(), now), nodes, now);
+        }
+        // Another gateway may resume failures that this one has seen end.
+        if let Some(at) = before.ledger.succeeded_here_at().or_else(|| self.record.as_ref()?.last_booking(now)) {
+            self.run.ledger.resume_success(at);
+        }
+        if before.nodes.is_empty() {
+            return;
+        }
+
+        // A name in what the gateways have said may now mean another machine.
+        siblings.iter().for_each(Sibling::outdate_account);
+        if before.has_paused(now) {
+            self.run.monitor.disregard_earlier_checks(now);
+        }
+        // The record has only what was enough for a problem, which a gateway that keeps pausing would never have the time to find.
+        if before.watches(nodes) && now.since(before.reviewed) < Duration::from_millis(RESUMED_WITHIN_MS) {
+            (self.run.ledger, self.run.inherited) = (before.ledger, before.inherited);
         }
     }
 

@@ -1,7 +1,7 @@
 //! What a gateway concludes from the reads that precede a booking.
 
 use monitor::{
-    Attempt, Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Needs, Observation, Outcome, Read,
+    Attempt, Bookings, Experience, Failing, FailsAt, Fault, Key, Ledger, Monitor, Needs, Observation, Outcome, Read,
     ReadAttempt, ReadOutcome, Remedy, Status, Step,
 };
 use status_record::{Entry, Kind, LastRun};
@@ -83,6 +83,27 @@ fn a_node_that_fails_reads_does_not_recover_through_a_stop_or_a_pause() {
     }
 }
 
+/// Regression test: the gateway's machine stood still every 14 s, and the count began anew each time.
+#[test]
+fn seats_that_fail_at_every_node_become_an_outage_although_the_gateway_keeps_checking_the_nodes_anew() {
+    let (page, mut ledger) = (after(0, &[]), Ledger::default());
+    let unchecked = Monitor::new(3, second(0));
+    for at in 1..=20 {
+        ledger.count(&[], if at % 8 == 0 { unchecked.status() } else { page.status() }, second(at));
+        for node in 0..3 {
+            let read = ReadAttempt {
+                kind: Step::Load(Read::Seats),
+                order: at,
+                began: second(at),
+                outcome: ReadOutcome::Failed,
+                is_refresh: false,
+            };
+            ledger.count_read(node, read, page.status(), second(at));
+        }
+    }
+    assert_eq!(ledger.review(second(20)).failures.map(|failures| failures.at), Some(FailsAt::Read(Read::Seats)));
+}
+
 #[test]
 fn a_blamed_node_has_failed_from_its_first_to_its_last_failure_of_any_kind_of_read() {
     let (page, mut ledger) = (after(0, &[]), Ledger::default());
@@ -98,7 +119,7 @@ fn a_blamed_node_has_failed_from_its_first_to_its_last_failure_of_any_kind_of_re
 fn a_node_that_failed_reads_by_the_record_of_an_earlier_version_is_blamed_until_it_has_served_both_kinds() {
     let page = after(0, &[]);
     let open = vec![Entry { kind: Kind::FailingCalls, nodes: vec![1], ..Entry::default() }];
-    let last_run = LastRun { open, needs: Needs::default(), charges: None, ended: second(0) };
+    let last_run = LastRun { open, needs: Needs::default(), charges: None, ids: Vec::new(), ended: second(0) };
     let (_, mut ledger) = status_record::resume(&last_run, 3, second(1));
 
     let blamed = [Read::Departures, Read::Seats].map(|read| {

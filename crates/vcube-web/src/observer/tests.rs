@@ -2,9 +2,10 @@ use axum::http::Response;
 use monitor::{Attempt, Contact, Fault, Standing, Verdict};
 use serde_json::json;
 
+use super::run::LONGEST_STEP;
 use super::*;
 use crate::node::view::View;
-use crate::siblings::{Lineup, State};
+use crate::siblings::{self, Lineup, State};
 use crate::testing::nodes;
 
 fn healthy(list: &str) -> Vec<Node> {
@@ -241,6 +242,44 @@ fn a_machine_that_takes_the_name_of_a_blamed_one_is_not_blamed() {
         observer.review(&healthy(list), &siblings, OwnRefusals::default());
     }
     assert_eq!(observer.status().problems, []);
+}
+
+/// Regression test: two mixed-up names were corrected, and the sound node "had failed bookings".
+#[test]
+fn a_blame_stays_with_the_id_of_its_node_when_names_or_addresses_are_exchanged() {
+    let telling = |nodes: &[Node], ids: [usize; 2]| {
+        nodes.iter().zip(ids).for_each(|(node, id)| node.hear(&[Some(json!({ "nodeId": id, "quorum": true }))]));
+    };
+    for (ids, blamed, is_restart) in [([0, 1], 1, false), ([0, 1], 1, true), ([1, 0], 0, false), ([1, 0], 0, true)] {
+        let (before, mut observer) = (nodes("Paris=http://a Lyon=http://b"), Observer::new(Some(Record::open(None))));
+        telling(&before, [0, 1]);
+        observer.review(&before, &[blaming("Lyon")], OwnRefusals::default());
+
+        let after = nodes("Lyon=http://a Paris=http://b");
+        if is_restart {
+            observer = Observer::new(observer.record.take());
+            observer.review(&after, &[], OwnRefusals::default());
+        }
+        telling(&after, ids);
+        observer.review(&after, &[], OwnRefusals::default());
+        let problems = Vec::from_iter(observer.status().problems.iter().map(|problem| problem.key));
+        assert_eq!(problems, [Key::FailingCalls(blamed)], "{ids:?}, {is_restart}");
+    }
+}
+
+/// Regression test: its machine stood still every 14 s, and an outage of 88 s was never found.
+#[test]
+fn failed_attempts_are_counted_on_after_a_pause_of_less_than_a_minute() {
+    for (pause_s, list, failed) in [(5, "http://a", 1), (61, "http://a", 0), (5, "http://b", 0)] {
+        let (nodes, mut observer) = (healthy("http://a"), Observer::new(None));
+        observer.review(&nodes, &[], OwnRefusals::default());
+        let attempt = Attempt { booking: None, caller: None, order: 0, began: clock::now(), outcome: Outcome::Failed };
+        locked(&nodes[0].attempts).attempts.push(attempt);
+        observer.review(&nodes, &[], OwnRefusals::default());
+
+        observer.begin_run(&healthy(list), &[], clock::now() + Duration::from_secs(pause_s));
+        assert_eq!(observer.run.ledger.failed_in_a_row(), failed, "{pause_s} s, {list}");
+    }
 }
 
 #[test]

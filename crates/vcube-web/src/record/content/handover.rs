@@ -67,7 +67,9 @@ impl Content {
             Some(Charge { node, ground: Ground::named(&stored.ground)?, at })
         };
         let charges = self.head.charges.as_ref().map(|all| all.iter().filter_map(charge).collect());
-        let last_run = LastRun { open: open.iter().map(listed).collect(), needs: self.needs(was_at), charges, ended };
+        let ids = places.iter().map(|place| machines[(*place)?].id.clone()).collect();
+        let last_run =
+            LastRun { open: open.iter().map(listed).collect(), needs: self.needs(was_at), charges, ids, ended };
         last_run.after(Duration::from_millis(now_ms.abs_diff(*watched_until)))
     }
 }
