@@ -215,11 +215,7 @@ impl RequestBuilder {
                 None => client.execute(request, caller).await?,
             };
 
-            if public_path.is_some()
-                && crate::vcube::is_json(&response)
-                && response.is_success()
-                && !client.0.requires_identity.get()
-            {
+            if public_path.is_some() && response.is_success() && !client.0.requires_identity.get() {
                 client.0.public_path.replace(public_path);
             }
 
