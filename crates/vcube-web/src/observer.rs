@@ -185,6 +185,8 @@ impl Observer {
         // The record has only what was enough for a problem, which a gateway that keeps pausing would never have the time to find.
         if before.watches(nodes) && now.since(before.reviewed) < Duration::from_millis(RESUMED_WITHIN_MS) {
             (self.run.ledger, self.run.inherited) = (before.ledger, before.inherited);
+            // These follow from the problems of the nodes, which the new monitor has yet to find.
+            self.run.ledger.resume_reliance(before.monitor.status().needs.clone(), before.reviewed);
         }
     }
 

@@ -1,5 +1,5 @@
 use axum::http::Response;
-use monitor::{Attempt, Contact, Fault, Standing, Verdict};
+use monitor::{Attempt, Contact, Experience, Fault, Needs, Standing, Verdict};
 use serde_json::json;
 
 use super::run::LONGEST_STEP;
@@ -280,6 +280,18 @@ fn failed_attempts_are_counted_on_after_a_pause_of_less_than_a_minute() {
         observer.begin_run(&healthy(list), &[], clock::now() + Duration::from_secs(pause_s));
         assert_eq!(observer.run.ledger.failed_in_a_row(), failed, "{pause_s} s, {list}");
     }
+}
+
+#[test]
+fn what_travellers_need_outlasts_a_pause() {
+    let (nodes, mut observer) = (healthy("http://a http://b http://c"), Observer::new(None));
+    observer.review(&nodes, &[], OwnRefusals::default());
+    let needs = Needs { groups: [[1].into()].into(), ..Needs::default() };
+    let experience = Experience { needs: needs.clone(), ..Experience::default() };
+    observer.run.monitor.handle([Observation::Bookings(experience)], clock::now());
+
+    observer.begin_run(&nodes, &[], clock::now() + 2 * LONGEST_STEP);
+    assert_eq!(observer.run.ledger.review(clock::now()).needs, needs);
 }
 
 #[test]
