@@ -124,6 +124,15 @@ impl Ledger {
         self.reliance.resume(needs, at);
     }
 
+    /// Counts on the requests that have failed in a row `before` a change of the list, in which each node has got another `position`
+    /// or none.
+    pub fn count_on(&mut self, before: Self, position: impl Fn(usize) -> Option<usize>) {
+        if !self.streak.is_long() {
+            self.streak = before.streak;
+        }
+        self.shutout.count_on(before.shutout, position);
+    }
+
     /// Takes the attempts that have ended since the last call, each with its node.
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);

@@ -182,11 +182,18 @@ impl Observer {
         if before.has_paused(now) {
             self.run.monitor.disregard_earlier_checks(now);
         }
-        // The record has only what was enough for a problem, which a gateway that keeps pausing would never have the time to find.
-        if before.watches(nodes) && now.since(before.reviewed) < Duration::from_millis(RESUMED_WITHIN_MS) {
+        if now.since(before.reviewed) >= Duration::from_millis(RESUMED_WITHIN_MS) {
+            return;
+        }
+
+        // The record has only what was enough for a problem, which many short runs would never have the time to find.
+        if before.watches(nodes) {
             (self.run.ledger, self.run.inherited) = (before.ledger, before.inherited);
             // These follow from the problems of the nodes, which the new monitor has yet to find.
             self.run.ledger.resume_reliance(before.monitor.status().needs.clone(), before.reviewed);
+        } else {
+            let position = |node: usize| nodes.iter().position(|now| now.upstream.address == before.nodes[node].1);
+            self.run.ledger.count_on(before.ledger, position);
         }
     }
 

@@ -41,6 +41,18 @@ impl Shutout {
         self.kinds[read].streak = Streak::resumed(at.saturating_sub(READS_FAIL_FOR), at);
     }
 
+    /// Counts on from `before` a change of the list, in which each node has got another `position` or none.
+    pub fn count_on(&mut self, mut before: Self, position: impl Fn(usize) -> Option<usize>) {
+        for read in Read::ALL {
+            let (kind, earlier) = (&mut self.kinds[read], std::mem::take(&mut before.kinds[read]));
+            kind.has_route = earlier.has_route;
+            if !kind.is_problem() {
+                let moved = earlier.failing.into_iter().filter_map(|(node, at)| Some((position(node)?, at)));
+                (kind.failing, kind.streak) = (moved.collect(), earlier.streak);
+            }
+        }
+    }
+
     /// Takes which nodes there are `to_try` now; `None` during a stop.
     pub fn follow(&mut self, to_try: Option<BTreeSet<usize>>, now: Timestamp) {
         for read in Read::ALL {

@@ -104,6 +104,36 @@ fn seats_that_fail_at_every_node_become_an_outage_although_the_gateway_keeps_che
     assert_eq!(ledger.review(second(20)).failures.map(|failures| failures.at), Some(FailsAt::Read(Read::Seats)));
 }
 
+/// Regression test: each change of the list began the count anew, and the errors of an older backend then never counted again.
+#[test]
+fn seats_that_fail_at_every_node_become_an_outage_although_the_list_keeps_changing() {
+    let page = after(0, &[]);
+    let mut older = after(0, &[]);
+    older.cluster.is_terse = true;
+    older.pass(40);
+    let seats = |at, outcome| ReadAttempt {
+        kind: Step::Load(Read::Seats),
+        order: at,
+        began: second(at),
+        outcome,
+        is_refresh: false,
+    };
+
+    for (page, are_nodes_new, changes_every) in [(&page, false, 8), (&older, false, 8), (&older, true, 30)] {
+        let (status, mut ledger) = (page.status(), Ledger::default());
+        ledger.count_read(0, seats(0, ReadOutcome::Served), status, second(0));
+        for at in 1..=20 {
+            if at % changes_every == 1 {
+                let before = std::mem::take(&mut ledger);
+                ledger.count_on(before, |node| (!are_nodes_new).then_some(2 - node));
+            }
+            ledger.count(&[], status, second(at));
+            (0..3).for_each(|node| ledger.count_read(node, seats(at, ReadOutcome::Failed), status, second(at)));
+        }
+        assert!(ledger.review(second(20)).failures.is_some(), "{are_nodes_new}, every {changes_every} s");
+    }
+}
+
 #[test]
 fn a_blamed_node_has_failed_from_its_first_to_its_last_failure_of_any_kind_of_read() {
     let (page, mut ledger) = (after(0, &[]), Ledger::default());

@@ -269,8 +269,8 @@ fn a_blame_stays_with_the_id_of_its_node_when_names_or_addresses_are_exchanged()
 
 /// Regression test: its machine stood still every 14 s, and an outage of 88 s was never found.
 #[test]
-fn failed_attempts_are_counted_on_after_a_pause_of_less_than_a_minute() {
-    for (pause_s, list, failed) in [(5, "http://a", 1), (61, "http://a", 0), (5, "http://b", 0)] {
+fn failed_attempts_are_counted_on_after_a_pause_of_less_than_a_minute_and_with_another_list() {
+    for (pause_s, list, failed) in [(5, "http://a", 1), (61, "http://a", 0), (0, "http://b http://a", 1)] {
         let (nodes, mut observer) = (healthy("http://a"), Observer::new(None));
         observer.review(&nodes, &[], OwnRefusals::default());
         let attempt = Attempt { booking: None, caller: None, order: 0, began: clock::now(), outcome: Outcome::Failed };
