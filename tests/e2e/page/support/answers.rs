@@ -2,14 +2,14 @@
 
 use crate::support::browser::Browser;
 
-/// From the next page on, passes each request to the JavaScript function `answer(method, path, real)`, whose body is
-/// `answered`. It returns nothing to keep the real answer, or `{status, json}`, or `{status, body}` for a text.
+/// From the next page on, passes each request to the JavaScript function `answer(method, path, real, turn, hasToken)`, whose
+/// body is `answered`. It returns nothing to keep the real answer, or `{status, json}`, or `{status, body}` for a text.
 /// `real()` returns the node's answer as JSON. Tests change the behaviour through `sessionStorage.turn`, and
 /// `window.asked` counts the requests by method and path.
 pub async fn answer_with(browser: &Browser, answered: &str) {
     let script = format!(
         "const send = window.fetch;
-         const answer = async (method, path, real, turn) => {{ {answered} }};
+         const answer = async (method, path, real, turn, hasToken) => {{ {answered} }};
          window.asked = {{}};
          window.fetch = async (request, ...rest) => {{
              const url = new URL(request.url ?? request, location.href);
@@ -21,7 +21,8 @@ pub async fn answer_with(browser: &Browser, answered: &str) {
                  sent ??= await send(request, ...rest);
                  return await sent.clone().json().catch(() => null);
              }};
-             const given = await answer(method, url.pathname, real, sessionStorage.turn ?? '');
+             const hasToken = new Headers(request.headers ?? rest[0]?.headers).has('Authorization');
+             const given = await answer(method, url.pathname, real, sessionStorage.turn ?? '', hasToken);
              asked[what] = (asked[what] ?? 0) + 1;
              if (!given) return sent ?? send(request, ...rest);
              const headers = {{'Content-Type': 'application/json'}};

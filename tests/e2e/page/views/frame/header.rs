@@ -11,7 +11,7 @@ use crate::support::display::{MARKUP, enter, expect, press, yields};
 async fn each_person_has_their_own_header_and_is_led_back_only_to_their_own_page() {
     let world = english(1).await;
     let browser = &world.browser;
-    let refuse = "if (turn === 'refused' && !/login|health/.test(path)) return {status: 401, json: {}}";
+    let refuse = "if (turn === 'refused' && hasToken) return {status: 401, json: {}}";
     answer_with(browser, refuse).await;
     world.open("/departures?vehicle=v-mtl-qc").await;
 
