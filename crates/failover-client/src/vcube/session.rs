@@ -62,7 +62,8 @@ async fn send_until_conclusive(
 ) -> Result<Response, Error> {
     let response = send_confirmed(client, calls, request).await?;
     let needs_token = request.access == Access::Public && is_auth_error(response.status);
-    if !may_add_token || !needs_token || response.call.is_intercepted {
+    // What looks like a barrier may be a backend that has just begun to require the token for everything.
+    if !may_add_token || !needs_token {
         return Ok(response);
     }
 

@@ -156,7 +156,7 @@ fn a_session_ends_with_refusals_that_spare_public_reads_or_at_nodes_that_have_no
         let mut stage = behind_barriers(&[], 403, FORBIDDEN);
         let mut script = |is_session_valid: bool| {
             let answer = move |request: &Request| {
-                let has_token = request.headers().any(|(name, _)| name.eq_ignore_ascii_case("authorization"));
+                let has_token = request.header("Authorization").is_some();
                 let is_served = if has_token { is_session_valid } else { has_public_reads };
                 if is_served { json(200, "[]") } else { json(403, FORBIDDEN) }
             };
@@ -167,6 +167,19 @@ fn a_session_ends_with_refusals_that_spare_public_reads_or_at_nodes_that_have_no
         assert_eq!(script(true), Ok(()));
         assert!(matches!(script(false), Err(ApiError::Unauthorized { .. })), "{has_public_reads}");
     }
+}
+
+#[test]
+fn nodes_that_begin_to_require_the_token_for_public_reads_get_it_and_can_still_end_the_session() {
+    let mut stage = behind_barriers_with_open_checks(&[], 403, FORBIDDEN);
+    let answer = |request: &Request| {
+        if request.header("Authorization").is_some() { json(200, "[]") } else { json(403, FORBIDDEN) }
+    };
+    (0..3).for_each(|node| stage.script(node, healthy(answer)));
+    assert_eq!(read(&mut stage, RequestBuilder::public), Ok(()));
+
+    (0..3).for_each(|node| stage.script(node, healthy(|_| json(403, FORBIDDEN))));
+    assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })));
 }
 
 #[test]
