@@ -25,6 +25,8 @@ texts! {
         attempts_failed: Counted<1> =
             Counted { one: t("{0} tentative de réservation a échoué"), many: t("{0} tentatives de réservation ont échoué") },
             Counted { one: t("{0} booking attempt failed"), many: t("{0} booking attempts failed") };
+        /// Value: how many attempts have failed, in the words above.
+        at_least: Template<1> = t("au moins {0}"), t("at least {0}");
         no_attempt_failed = "aucune tentative de réservation n’a échoué", "no booking attempt failed";
         /// Value: a duration.
         none_succeeded: Template<1> = t("aucune n’a abouti pendant {0}"), t("none succeeded for {0}");

@@ -170,6 +170,8 @@ pub struct Incident {
     pub failed_attempts: u32,
     /// It is not known how many have failed in this time at a gateway that was blind for longer, or has lost its record.
     pub has_uncounted_attempts: bool,
+    /// Some gateway has no record of this stop, so more may have failed than were counted.
+    pub may_lack_attempts: bool,
     pub impact: Impact,
     /// Of a stop, failing bookings or a lost gateway: when the gateway that recorded it has seen bookings succeed and fail.
     pub timeline: Option<Timeline>,

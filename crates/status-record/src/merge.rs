@@ -61,8 +61,8 @@ pub(crate) fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Ve
             name_gateway(&mut incident, &unrefuted, &lockouts);
             name_read(&mut incident, &part);
             // The record that is missing may be that of the travellers' gateway.
-            let is_any_missing = known.iter().any(|times| !times.overlaps(incident.span()));
-            incident.has_uncounted_attempts |= incident.failed_attempts == 0 && is_any_missing;
+            incident.may_lack_attempts = known.iter().any(|times| !times.overlaps(incident.span()));
+            incident.has_uncounted_attempts |= incident.failed_attempts == 0 && incident.may_lack_attempts;
         }
         incidents.push(incident);
     }

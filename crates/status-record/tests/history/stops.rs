@@ -454,6 +454,19 @@ fn no_attempt_is_said_to_have_failed_only_if_every_gateway_has_a_record_of_that_
     assert_eq!([lost_attempts(&[stop.clone(), outage]), lost_attempts(&[stop])], [Some(0), None]);
 }
 
+/// Regression test: "4 booking attempts failed", and 60 more at the gateway whose record could not be loaded.
+#[test]
+fn the_attempts_of_a_stop_may_be_too_few_while_a_gateway_has_no_record_of_its_time() {
+    let mut wiped = Replica::of_gateway("b");
+    load(&mut wiped, page(&[(Watched, 500, NOW)], 0), NOW, 0);
+    let stopped = |origin, fail| record(origin, &[entry((Stopped, 100, 150), fail, [])], None);
+
+    for (other, may_lack_attempts) in [(stopped("b", 0), false), (wiped, true)] {
+        let stop = history(&[&stopped("a", 1), &other]).incidents.remove(0);
+        assert_eq!((stop.lost_attempts(), stop.may_lack_attempts), (Some(50), may_lack_attempts));
+    }
+}
+
 /// Regression test: all links between the nodes were cut, and the stop was listed as "without node 4", which only one gateway missed.
 #[test]
 fn a_stop_names_only_the_nodes_that_every_gateway_has_missed() {

@@ -78,7 +78,9 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
         None => {}
     }
     let is_worth_saying = |failed: &u32| *failed > 0 || incident.failing_read().is_none();
-    parts.extend(incident.lost_attempts().filter(is_worth_saying).map(attempts));
+    parts.extend(
+        incident.lost_attempts().filter(is_worth_saying).map(|failed| attempts(failed, incident.may_lack_attempts)),
+    );
 
     let impact = match incident.impact {
         _ if incident.outage.is_some() => None,
@@ -92,11 +94,12 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
     parts.join(" · ")
 }
 
-fn attempts(failed: u32) -> String {
+fn attempts(failed: u32, may_be_more: bool) -> String {
     if failed == 0 {
         return record().no_attempt_failed.to_owned();
     }
-    record().attempts_failed.of(failed as usize).number(failed.into())
+    let counted = record().attempts_failed.of(failed as usize).number(failed.into());
+    if may_be_more { record().at_least.fill([&counted]) } else { counted }
 }
 
 /// Returns the cause and the figures in one line. With a record of the gateways, it says what they have not seen.
@@ -256,6 +259,10 @@ mod tests {
             ),
             (of_gateways(Kind::Stopped, &[]), "no booking attempt failed"),
             (Incident { failed_attempts: 1, ..of_gateways(Kind::FailingBookings, &[]) }, "1 booking attempt failed"),
+            (
+                Incident { failed_attempts: 4, may_lack_attempts: true, ..of_gateways(Kind::Stopped, &[]) },
+                "at least 4 booking attempts failed",
+            ),
             (
                 Incident { cause: Some("seats".into()), ..of_gateways(Kind::FailingBookings, &[]) },
                 "the seats did not load",
