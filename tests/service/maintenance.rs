@@ -35,6 +35,34 @@ fn maintenance_is_used_only_while_every_node_lists_it() {
     }
 }
 
+/// Regression test: all nodes had returned to a version without maintenance, and one stayed out of service until a reload.
+#[test]
+fn a_maintenance_ends_when_no_node_is_left_that_could_end_it() {
+    let listing = |id: usize| json(200, &format!(r#"{{"status":"UP","nodeId":{id},"maintenance":[2]}}"#));
+    let earlier = || json(200, r#"{"status":"UP"}"#);
+    let cases = [
+        ([listing(0), listing(1), earlier()], true),
+        ([earlier(), DOWN, DOWN], true),
+        ([earlier(), earlier(), DOWN], false),
+        ([earlier(), earlier(), earlier()], false),
+    ];
+    for (case, (reactions, is_out)) in cases.into_iter().enumerate() {
+        let script = |id| -> Script { Rc::new(move |_| listing(id)) };
+        let mut stage = Stage::with_scripts(3, [0, 1, 2].map(|id| (id, script(id))), |_| {});
+        let api = stage.api;
+        stage.run(api.perform_health_check());
+        assert!(api.client().is_listed_for_maintenance(2));
+
+        for (node, reaction) in reactions.into_iter().enumerate() {
+            stage.script(node, Rc::new(move |_| reaction.clone()));
+        }
+        for _ in 0..2 {
+            stage.run(api.perform_health_check());
+        }
+        assert_eq!(api.client().is_listed_for_maintenance(2), is_out, "case {case}");
+    }
+}
+
 #[test]
 fn a_node_of_another_cluster_does_not_prevent_maintenance() {
     assert!(is_used_after(&mut Stage::new(3), json(200, r#"{"status":"UP","clusterId":"c2"}"#)));

@@ -213,6 +213,11 @@ impl Client {
         self.0.driver.read(|core, _| core.announces_maintenance(index))
     }
 
+    #[doc(hidden)]
+    pub fn is_listed_for_maintenance(&self, index: usize) -> bool {
+        self.0.driver.read(|core, _| core.is_listed_for_maintenance(index))
+    }
+
     pub fn lists_maintenance(&self) -> bool {
         self.0.driver.read(|core, _| core.lists_maintenance())
     }

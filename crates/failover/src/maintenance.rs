@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::Failover;
 use super::ids::NodeId;
-use super::node::Role;
+use super::node::{Node, Role};
 use super::time::Timestamp;
 
 /// Where a node is in its maintenance.
@@ -103,6 +103,12 @@ impl Failover {
         self.nodes.get(index).is_some_and(|node| node.maintenance.is_marked || node.maintenance.is_listed)
     }
 
+    /// Returns whether the cluster's list names the node at `index`.
+    #[doc(hidden)]
+    pub fn is_listed_for_maintenance(&self, index: usize) -> bool {
+        self.nodes.get(index).is_some_and(|node| node.maintenance.is_listed)
+    }
+
     /// Returns whether the cluster keeps a list of the nodes in maintenance. As with [`Failover::features`], every node that
     /// has reported has to support it.
     pub fn lists_maintenance(&self) -> bool {
@@ -163,6 +169,22 @@ impl Failover {
             self.maintenance_list.log_index = Some(index.unwrap_or(0));
         }
         // A node whose list is outdated may still be the last to tell its id.
+        self.apply_maintenance_list(now);
+        self.finish_event(now);
+    }
+
+    /// Forgets the cluster's list if no node is left that could withdraw it, as after a return to a version without maintenance.
+    #[doc(hidden)]
+    pub fn forget_unsupported_maintenance(&mut self, now: Timestamp) {
+        let may_keep_list = |node: &Node| {
+            let is_stopped_for_it = node.maintenance.is_listed && !node.last_probe_succeeded();
+            !node.maintenance.is_unsupported && !node.identity.is_foreign() && !is_stopped_for_it
+        };
+        if self.maintenance_list.ids.is_empty() || self.nodes.iter().any(may_keep_list) {
+            return;
+        }
+
+        self.maintenance_list.ids.clear();
         self.apply_maintenance_list(now);
         self.finish_event(now);
     }

@@ -119,6 +119,14 @@ impl ServiceControls {
         !self.api.offers_maintenance() || topology::in_maintenance().contains(url)
     }
 
+    /// Returns whether it takes a line of the file to return a node to service. What the cluster has begun, only the cluster can end,
+    /// also once some node has a version without maintenance.
+    fn is_held_by_file(self, index: usize, url: &Arc<str>) -> bool {
+        let may_be_in_other_file =
+            !self.api.offers_maintenance() && !self.api.client().is_listed_for_maintenance(index);
+        may_be_in_other_file || topology::in_maintenance().contains(url)
+    }
+
     fn spare_without(self, index: usize) -> Option<usize> {
         self.operator.status().without(index)
     }
@@ -167,7 +175,8 @@ impl ServiceControls {
             self.operator.refresh();
         }
 
-        let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
+        let is_by_file = if takes_out { self.is_by_file(&node.url) } else { self.is_held_by_file(index, &node.url) };
+        let asked = Asked { index, takes_out, is_by_file };
         // Without its id, there is nothing to confirm, but a node that is needed is still refused.
         let is_named = untrack(|| self.operator.id_in_cluster(index)).is_some();
         let is_needed = self.needed.read_untracked().contains(&index);
@@ -229,7 +238,8 @@ impl ServiceControls {
     fn line(self, asked: Asked) -> String {
         let urls = self.cluster.urls();
         // A node that only the cluster has taken out of service must not get into the file.
-        let is_in_file = |index: usize| self.cluster.is_out_of_service(index) && self.is_by_file(&urls[index]);
+        let is_in_file =
+            |index: usize| self.cluster.is_out_of_service(index) && self.is_held_by_file(index, &urls[index]);
         let is_out = |index: usize| if index == asked.index { asked.takes_out } else { is_in_file(index) };
         let out: Vec<String> = urls
             .iter()

@@ -100,7 +100,8 @@ impl Driver {
 
         let last_applied = report.as_ref().and_then(|report| report.last_applied);
 
-        if report.is_some() {
+        let has_report = report.is_some();
+        if has_report {
             self.0.core.borrow_mut().maintenance_supported(node, maintenance_ids.is_some());
         }
 
@@ -109,6 +110,8 @@ impl Driver {
         self.report_maintenance_flag(node, in_maintenance);
         if let Some(ids) = maintenance_ids {
             self.command(|core, now| core.maintenance_listed(node, ids, last_applied, now));
+        } else if has_report {
+            self.command(|core, now| core.forget_unsupported_maintenance(now));
         }
 
         // This comes last, because only the report shows whether the node belongs to this cluster.

@@ -61,7 +61,7 @@ impl Cluster {
         let cluster = Self::launch(&options, public_host).await?;
         // The first node creates the cluster, for which it needs the others.
         for i in (0..options.nodes).rev() {
-            cluster.spawn(i)?;
+            cluster.spawn(i, &[])?;
         }
         cluster.wait_for_leader().await?;
         for i in 0..options.nodes {
@@ -263,8 +263,14 @@ impl Cluster {
 
     /// Restarts node `i` with its port and data. A running one is killed first. Returns when the node answers.
     pub async fn restart(&self, i: usize) -> Result<(), ClusterError> {
+        self.restart_with(i, &[]).await
+    }
+
+    /// Like [`Cluster::restart`], with `further` arguments for this one process.
+    #[doc(hidden)]
+    pub async fn restart_with(&self, i: usize, further: &[&str]) -> Result<(), ClusterError> {
         self.kill_if_running(i)?;
-        self.spawn(i)?;
+        self.spawn(i, further)?;
         self.until(&format!("node {i} to answer"), || async move {
             self.check_running(i)?;
             Ok(self.health(i).await)
@@ -326,10 +332,10 @@ impl Cluster {
         }
     }
 
-    fn spawn(&self, i: usize) -> Result<(), ClusterError> {
+    fn spawn(&self, i: usize, further: &[&str]) -> Result<(), ClusterError> {
         let slot = self.slot(i)?;
         let log = OpenOptions::new().create(true).append(true).open(&slot.log)?;
-        slot.process().child = Some(slot.spawn(log)?);
+        slot.process().child = Some(slot.spawn(log, further)?);
         Ok(())
     }
 

@@ -53,13 +53,14 @@ impl Slot {
         self.process.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
     }
 
-    pub fn spawn(&self, log: File) -> std::io::Result<Child> {
+    pub fn spawn(&self, log: File, further: &[&str]) -> std::io::Result<Child> {
         let Address { port, peers, public_urls, .. } = self.address().clone();
 
         // Nothing is written to this pipe. The node ends when the pipe closes, which happens however this process
         // ends.
         Command::new(&self.binary)
             .args(&self.arguments)
+            .args(further)
             .args(["--listen", &format!("{LOOPBACK}:{port}"), "--peers", &peers, "--public-urls", &public_urls])
             .stdin(Stdio::piped())
             .stdout(log.try_clone()?)

@@ -201,6 +201,17 @@ async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follow
     }
 }
 
+/// Regression test: the page showed a line for `config.json`, which changed nothing.
+#[tokio::test]
+async fn a_node_that_has_got_an_older_version_in_its_maintenance_is_returned_to_service_by_the_cluster() {
+    let World { browser, cluster, .. } = operator_of(ClusterOptions::default()).await;
+    take_out(&browser, 0).await;
+    cluster.restart_with(0, &["--older"]).await.unwrap();
+    browser.run_async("await apiService.performHealthCheck()").await;
+
+    give_back(&browser, 0).await;
+}
+
 /// Regression test: "Reset" and a reload restarted the clock of the row, and the notice of "Use" moved it.
 #[tokio::test]
 async fn a_row_keeps_its_place_and_the_beginning_of_its_outage() {
