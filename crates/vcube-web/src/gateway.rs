@@ -15,7 +15,7 @@ use std::time::Duration;
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::{ConnectInfo, Request, State};
-use axum::http::header::CONTENT_LENGTH;
+use axum::http::header::{ACCEPT_ENCODING, CONTENT_LENGTH};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::Response;
@@ -299,6 +299,10 @@ impl Gateway {
             head.method != Method::HEAD && !route.carries_token && headers::accepts(&head.headers, "gzip");
         let asks_about_compressed = may_compress && compression::asks_about_compressed(&head.headers);
         headers::for_node(&mut head, caller, &self.rules);
+        if watch.attempt.is_some() {
+            // Only its body tells a taken seat, or a follower's refusal, from a failure.
+            head.headers.insert(ACCEPT_ENCODING, HeaderValue::from_static("identity"));
+        }
         if body.is_empty() && (head.method == Method::POST || head.method == Method::PUT) {
             // Some servers require a length with these methods (RFC 9110, 8.6).
             head.headers.insert(CONTENT_LENGTH, HeaderValue::from_static("0"));

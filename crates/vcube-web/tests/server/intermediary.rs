@@ -174,6 +174,16 @@ async fn long_json_is_compressed_unless_it_may_contain_a_token() {
     assert_eq!(world.ask("GET /node/0/reservations/", &[]).await.text, text);
 }
 
+/// Regression test: a proxy compressed "This node is not the leader", and both followers "had failed bookings".
+#[tokio::test]
+async fn a_node_is_asked_not_to_compress_its_answer_to_a_booking() {
+    let world = World::start(&[echo().await]).await;
+    for (call, accepted) in [("POST /node/0/reservations/", "identity"), ("GET /node/0/reservations/", "br, zstd")] {
+        let text = world.ask(call, &[("accept-encoding", "br, zstd")]).await.text;
+        assert!(text.contains(&format!(r#""accept-encoding": "{accepted}""#)), "{text}");
+    }
+}
+
 #[tokio::test]
 async fn only_a_trusted_proxy_can_name_the_client() {
     let node = echo().await;
