@@ -170,6 +170,11 @@ impl Ledger {
             _ => {}
         }
 
+        // Any idle tab asks for changes, which shows neither that travellers are turned away nor that they are served.
+        if read.is_refresh {
+            return;
+        }
+
         if read.outcome.is_failure() {
             self.outcomes.note_failure(Errand::Before(read.kind), node, read.began);
             if let Some(doubt) = &mut self.doubt_in_stop {
@@ -185,7 +190,6 @@ impl Ledger {
         match read.outcome {
             ReadOutcome::Served | ReadOutcome::ServedLate => self.shutout.serve(kind, now),
             ReadOutcome::Refused => {}
-            _ if read.is_refresh => {}
             _ => self.shutout.fail(node, kind, read, is_telling, now),
         }
     }

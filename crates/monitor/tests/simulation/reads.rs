@@ -561,3 +561,25 @@ fn requests_for_changes_that_fail_at_every_node_are_held_against_the_nodes_but_a
         assert_eq!((failing_nodes.len(), failures.is_some()), (page.cluster.nodes().len(), !is_refresh));
     }
 }
+
+/// Regression test: "Bookings are working", because an idle tab got its changes, while no traveller got the list.
+#[test]
+fn requests_for_changes_that_are_served_do_not_hide_an_outage() {
+    let page = after(0, &[]);
+    for is_refresh in [false, true] {
+        let mut ledger = Ledger::default();
+        for at in 1..=20 {
+            let (kind, outcome) = (Step::Load(Read::Departures), ReadOutcome::Failed);
+            let failed = ReadAttempt { kind, order: at, began: second(at), outcome, is_refresh: false };
+            page.cluster.nodes().for_each(|node| ledger.count_read(node, failed, page.status(), second(at)));
+            if at % 5 == 0 {
+                let served = ReadAttempt { order: 0, outcome: ReadOutcome::Served, is_refresh, ..failed };
+                ledger.count_read(0, served, page.status(), second(at));
+            }
+            ledger.count(&[], page.status(), second(at));
+            ledger.hear(&[], page.status());
+        }
+
+        assert_eq!(ledger.review(second(20)).failures.is_some(), is_refresh);
+    }
+}
