@@ -29,7 +29,6 @@ use crate::suspect::Suspect;
 use crate::{Bookings, Failing, FailsAt, Leader, Status};
 pub use account::{Account, Standing, Verdict};
 pub use attempt::{Attempt, Outcome};
-pub use charges::{Charge, Ground};
 use doubt::Doubt;
 use excuses::{
     Explanation, explanation, is_fault_of_node, is_lost, is_restarted_since, is_sent_on, is_stop, may_have_ended,

@@ -320,7 +320,7 @@ impl<'a> Diagnosis<'a> {
         if self.nodes[node].are_errors_shared() && !is_of_gateway {
             return Relapses::NONE;
         }
-        self.nodes[node].errors()
+        self.nodes[node].errors
     }
 
     /// A page's own connection may be slow, or one of its gateways. So it goes by their verdict, if there are any, and otherwise

@@ -67,7 +67,7 @@ pub struct Evidence {
     /// When these requests began to fail, and how many have.
     failed: Option<(Timestamp, u32)>,
     /// How often they have stalled, or begun to fail while it answered. Each time may be too short for a problem.
-    errors: Relapses,
+    pub errors: Relapses,
     /// Since the last of these, there was a time at which every node had some.
     are_errors_shared: bool,
 }

@@ -22,6 +22,7 @@
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `confirmation` | when a problem is recorded and alerted |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
+//! | `charge` | what a gateway holds against a node beyond the end of its run |
 //! | `status` | what is known of the cluster and of each node |
 //! | `margin` | what can be spared |
 //! | `usability` | of how much use a node is to travellers |
@@ -43,6 +44,7 @@
 
 mod advice;
 mod bookings;
+mod charge;
 mod confirmation;
 mod diagnosis;
 mod evidence;
@@ -75,9 +77,10 @@ mod ways;
 
 pub use advice::{Advice, Remedy};
 pub use bookings::{
-    Account, Attempt, Attempts, Charge, Errand, Experience, Ground, Ledger, Needs, Outcome, ReliedOn, Service,
-    Standing, UnservedVisitors, Verdict, remember,
+    Account, Attempt, Attempts, Errand, Experience, Ledger, Needs, Outcome, ReliedOn, Service, Standing,
+    UnservedVisitors, Verdict, remember,
 };
+pub use charge::{Charge, Ground, Trouble};
 pub use evidence::Elsewhere;
 pub use identity::{Listed, Mention, Names};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};

@@ -1,5 +1,6 @@
 //! The state machine: it collects the evidence, follows every possible problem, and writes the status.
 
+mod charges;
 mod maintenances;
 mod node;
 
@@ -67,13 +68,6 @@ impl Monitor {
             failed_since: None,
             reign: Reign::default(),
             status: Status::default(),
-        }
-    }
-
-    /// Goes on distrusting a node that was unstable when an earlier monitor ended `at` this time.
-    pub fn resume_relapses(&mut self, node: usize, at: Timestamp) {
-        if let Some(tracks) = self.tracks.nodes.get_mut(node) {
-            tracks.expect_relapses(at);
         }
     }
 
@@ -187,7 +181,7 @@ impl Monitor {
         }
 
         // A node that has been lost all along is no contrast to the others, and the errors of one in maintenance are not counted.
-        let has_errors = |node: &Evidence| node.errors().occurrences() > 0;
+        let has_errors = |node: &Evidence| node.errors.occurrences() > 0;
         let is_any_spared =
             self.evidence.iter().any(|node| !has_errors(node) && node.contact() != Contact::Lost && !node.is_planned());
         if !is_any_spared && self.evidence.iter().filter(|node| has_errors(node)).count() > 1 {
@@ -445,7 +439,7 @@ impl Monitor {
         let doubts_stranger = |report: &PeerReport| report.strangers.iter().any(|member| member.is_up != Some(true));
         let has_symptom = |node: &Evidence| {
             node.has_failed_request()
-                || node.errors().occurrences() > 0
+                || node.errors.occurrences() > 0
                 || node.has_failed_check_alone()
                 // Asking more often would only keep a limiter busy.
                 || (node.contact() == Contact::Irregular && !node.is_hidden_by_limiter())

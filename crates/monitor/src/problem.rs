@@ -282,6 +282,8 @@ pub(crate) struct Track {
     kind_since: Timestamp,
     is_active: bool,
     was_seen_absent: bool,
+    /// An earlier run may have counted the present occurrence, because the problem has not been seen absent since.
+    pub may_be_inherited: bool,
     pub relapses: Relapses,
 }
 
@@ -292,6 +294,7 @@ impl Track {
         kind_since: Timestamp::ZERO,
         is_active: false,
         was_seen_absent: true,
+        may_be_inherited: false,
         relapses: Relapses::NONE,
     };
 
@@ -334,7 +337,7 @@ impl Track {
 
     fn activate(&mut self, source: Source, now: Timestamp) {
         self.is_active = true;
-        if source == Source::Record && self.relapses.occurrences() > 0 {
+        if (source == Source::Record || self.may_be_inherited) && self.relapses.occurrences() > 0 {
             self.relapses.doubt(now);
         } else {
             self.relapses.begin(self.found.map_or(now, |problem| problem.since), now);
@@ -451,14 +454,8 @@ impl Track {
     pub fn interrupt(&mut self, now: Timestamp) {
         let kept = self.found.filter(|problem| problem.is_confirmed);
         let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
-        *self = Self {
-            found,
-            found_at: now,
-            kind_since: now,
-            is_active: found.is_some(),
-            was_seen_absent: false,
-            relapses: self.relapses,
-        };
+        *self =
+            Self { found, found_at: now, kind_since: now, is_active: found.is_some(), was_seen_absent: false, ..*self };
     }
 
     pub fn problem(&self) -> Option<Problem> {
@@ -477,6 +474,11 @@ impl Track {
     /// Returns the fault that the record has.
     pub fn recorded(&self) -> Option<Fault> {
         self.problem().filter(|problem| problem.is_confirmed).map(|problem| problem.recorded_as)
+    }
+
+    /// Returns whether the last occurrence that was counted may still be going on.
+    pub fn may_go_on(&self) -> bool {
+        (self.is_active || self.may_be_inherited) && self.relapses.occurrences() > 0
     }
 
     pub fn is_found(&self) -> bool {

@@ -53,6 +53,10 @@ impl Relapses {
         self.occurrences
     }
 
+    pub const fn changed_at(self) -> Timestamp {
+        self.changed
+    }
+
     pub const fn or_more_frequent(self, other: Self) -> Self {
         if other.occurrences > self.occurrences { other } else { self }
     }

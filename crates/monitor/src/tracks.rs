@@ -412,14 +412,6 @@ impl NodeTracks {
         self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
     }
 
-    /// Expects its problems to return, because it is not known which has made it unstable. A lag is left out: behind a
-    /// limiter it cannot be seen, and so would be expected for ever.
-    pub fn expect_relapses(&mut self, since: Timestamp) {
-        for track in [&mut self.absent, &mut self.cut_off, &mut self.failing_calls, &mut self.slow] {
-            track.relapses = Relapses::recurring(since);
-        }
-    }
-
     /// Lets the problems that outlast a maintenance begin at its end.
     fn postpone(&mut self, now: Timestamp) {
         let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _ } = self;
@@ -429,7 +421,7 @@ impl NodeTracks {
         }
     }
 
-    fn all_mut(&mut self) -> [&mut Track; 7] {
+    pub fn all_mut(&mut self) -> [&mut Track; 7] {
         let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = self;
         [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
     }

@@ -62,6 +62,6 @@ pub use positions::Positions;
 pub use recorder::{Moment, Recorder};
 pub use recurrence::listed;
 pub use replica::{Machines, Replica};
-pub use resumption::{LastRun, RESUMED_WITHIN_MS, resume, resume_recorder};
+pub use resumption::{LastRun, RESUMED_WITHIN_MS, charges_of, resume, resume_recorder};
 pub use spans::{OPEN, Spans};
 pub use timeline::Timeline;

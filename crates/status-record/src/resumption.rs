@@ -85,6 +85,11 @@ impl LastRun {
     }
 }
 
+/// Returns what a run hands to the next.
+pub fn charges_of(monitor: &Monitor, ledger: &Ledger) -> Vec<Charge> {
+    [ledger.charges(), monitor.charges()].concat()
+}
+
 /// Returns the monitor and the ledger for so many `nodes`.
 pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Ledger) {
     let ended = last_run.ended;
@@ -93,6 +98,7 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     ledger.resume_reliance(last_run.needs.clone(), ended);
     let in_entries = || last_run.open.iter().flat_map(|entry| last_run.charges_in(entry)).collect();
     for charge in last_run.charges.clone().unwrap_or_else(in_entries) {
+        monitor.resume_charge(charge);
         ledger.resume_charge(charge, ended);
     }
 
@@ -102,7 +108,7 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
                 Some(read) => ledger.resume_shutout(read, nodes, ended),
                 None => ledger.resume_failures(ended),
             },
-            (Kind::Unstable, &[node]) => monitor.resume_relapses(node, ended),
+            (Kind::Unstable, &[node]) => monitor.resume_instability(node, ended),
             _ => {}
         }
     }

@@ -155,7 +155,7 @@ impl Observer {
                 booked_at,
                 failed_in_a_row,
                 reads,
-                charges: self.run.ledger.charges(),
+                charges: status_record::charges_of(&self.run.monitor, &self.run.ledger),
                 lost_gateways: lost.collect(),
                 taken_out: (0..nodes.len()).filter(|node| nodes[*node].is_taken_out).collect(),
                 unchecked_since: self.run.unchecked_since,

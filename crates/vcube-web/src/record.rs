@@ -144,9 +144,9 @@ impl Record {
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         let mut content = locked(&self.content);
+        content.note_charges(&review.charges, now_ms, review.now);
         content.update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
         content.note_needs(&review.status.needs);
-        content.note_charges(&review.charges, review.now);
         drop(content);
 
         self.booked_anywhere_at = self.booked_anywhere_at.max(review.booked_at);
@@ -208,7 +208,7 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use failover::Maintenance;
-    use monitor::{Errand, Ground, Leader};
+    use monitor::{Errand, Ground, Leader, Trouble};
     use status_record::{Agreement, Page};
 
     use super::*;
@@ -401,6 +401,22 @@ mod tests {
 
         let handed_on = |address: &str, at| next_process(&record, address, at).charges.unwrap_or_default();
         assert_eq!([handed_on("b", 609), handed_on("a", 59), handed_on("b", 610)], [against(0), vec![], vec![]]);
+    }
+
+    /// Regression test: service discovery dropped a node at each of its crashes, and it returned as a dependable one.
+    #[test]
+    fn a_node_that_leaves_the_list_keeps_its_charges_for_ten_minutes() {
+        let charge = Charge { node: 1, ground: Ground::Relapse(Trouble::Absent), at: second(4) };
+        for (returns_at, charges) in [(60, vec![(0, charge.ground); 2]), (606, vec![])] {
+            let mut record = record();
+            record.follow(&Review { charges: vec![charge; 2], ..review(&steady(2), 10) });
+            let remaining = ("a".to_owned(), Machine { name: None, address: "a".into(), id: None });
+            assert_eq!(record.begin_run(vec![remaining], second(10)).charges, Some(Vec::new()));
+            (10..returns_at).for_each(|at| record.follow(&review(&steady(1), at)));
+
+            let handed_on = next_process(&record, "b", returns_at).charges.unwrap();
+            assert_eq!(Vec::from_iter(handed_on.iter().map(|one| (one.node, one.ground))), charges, "{returns_at}");
+        }
     }
 
     /// Regression test: two nodes had exchanged their ports, and the sound one "had failed bookings".

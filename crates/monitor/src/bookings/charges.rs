@@ -1,49 +1,10 @@
-//! What a gateway holds against nodes, in the form in which it hands that to its next run. Its checks cannot find it again, and its
-//! incidents do not have all of it: they name one kind of request, and none while the node is absent or out of service.
+//! What travellers have met with at each node, as [`Charge`]s.
 
 use failover::Timestamp;
 
 use super::{Errand, Ledger, Standing, Verdict};
 use crate::suspect::Suspect;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Charge {
-    pub node: usize,
-    pub ground: Ground,
-    /// When the node has last failed, or was cleared.
-    pub at: Timestamp,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ground {
-    Blame(Errand),
-    /// See [`crate::Experience::suspected`].
-    Suspicion,
-    /// Another gateway has blamed it for bookings, and may be gone.
-    Hearsay,
-    /// Its blame for bookings has ended. A gateway that has missed that may bring it back.
-    Cleared,
-}
-
-impl Ground {
-    /// Returns the name in records.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Blame(errand) => errand.as_str(),
-            Self::Suspicion => "suspicion",
-            Self::Hearsay => "hearsay",
-            Self::Cleared => "cleared",
-        }
-    }
-
-    pub fn all() -> impl Iterator<Item = Self> {
-        Errand::ALL.map(Self::Blame).into_iter().chain([Self::Suspicion, Self::Hearsay, Self::Cleared])
-    }
-
-    pub fn named(name: &str) -> Option<Self> {
-        Self::all().find(|ground| ground.as_str() == name)
-    }
-}
+use crate::{Charge, Ground};
 
 impl Ledger {
     pub fn charges(&self) -> Vec<Charge> {
@@ -76,6 +37,7 @@ impl Ledger {
             Ground::Suspicion => self.suspicions.resume(node, at, ended),
             Ground::Hearsay => self.adopt(node, Verdict { standing: Standing::Blamed, at }),
             Ground::Cleared => self.adopt(node, Verdict { standing: Standing::Cleared, at }),
+            Ground::Relapse(_) | Ground::Ongoing => {}
         }
     }
 }

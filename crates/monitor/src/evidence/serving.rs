@@ -4,7 +4,6 @@ use failover::Duration;
 
 use super::Evidence;
 use crate::policy::{FAILED_REQUESTS, SLOW_FROM};
-use crate::relapses::Relapses;
 
 impl Evidence {
     /// Returns how long the latest answer took.
@@ -25,10 +24,6 @@ impl Evidence {
     /// Returns whether it has passed its last check, and served the last request for its report.
     pub fn serves_all_requests(&self) -> bool {
         self.served.is_some() && self.facts.is_some_and(|facts| facts.has_passed())
-    }
-
-    pub fn errors(&self) -> Relapses {
-        self.errors
     }
 
     /// Records that requests have failed lately at every node. That stays true of these errors when the others are forgotten.

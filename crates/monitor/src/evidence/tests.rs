@@ -146,6 +146,6 @@ fn a_gateway_that_finds_a_node_well_ends_the_errors_of_a_page_for_good_unless_it
         }
 
         evidence.review_contact(OnRecord::default(), second(4));
-        assert_eq!(evidence.errors().occurrences(), errors);
+        assert_eq!(evidence.errors.occurrences(), errors);
     }
 }

@@ -95,9 +95,9 @@ impl Gateway {
     /// Begins another run. It keeps its record, and continues what still counts of that.
     pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
         let (open, needs) = (self.publish(&keys(cluster)).open, self.status().needs.clone());
+        let charges = Some(status_record::charges_of(&self.monitor, &self.ledger));
         let last_run =
-            LastRun { open, needs, charges: Some(self.ledger.charges()), ids: Vec::new(), ended: self.reviewed }
-                .after(now.since(self.reviewed));
+            LastRun { open, needs, charges, ids: Vec::new(), ended: self.reviewed }.after(now.since(self.reviewed));
         let (monitor, mut ledger) = status_record::resume(&last_run, cluster.nodes().len(), now);
         if let Some(at) = self.ledger.succeeded_here_at() {
             ledger.resume_success(at);

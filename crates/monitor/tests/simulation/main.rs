@@ -22,6 +22,7 @@ mod observer;
 mod page;
 mod properties;
 mod reads;
+mod reloads;
 mod reports;
 mod restarts;
 mod rules;

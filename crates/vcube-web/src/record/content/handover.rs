@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Charge, Ground, Needs};
+use monitor::{Charge, FAILING_IS_FORGOTTEN_AFTER, Ground, Needs};
 use serde::{Deserialize, Serialize};
 use status_record::{Entry, Kind, LastRun};
 
@@ -34,14 +34,23 @@ impl Content {
         Needs { groups, stand_ins: positions(&self.head.stand_ins) }
     }
 
-    /// Takes what is held against the nodes `now`, which are positions in the list.
-    pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
+    /// Takes what is held against the nodes `now`, which are positions in the list. Call it before [`Self::update`].
+    ///
+    /// A machine that has left the list keeps its charges, because service discovery may drop it whenever it fails.
+    pub fn note_charges(&mut self, charges: &[Charge], now_ms: u64, now: Timestamp) {
+        let mut all = self.head.charges.take().unwrap_or_default();
+        all.retain_mut(|charge| {
+            charge.age_ms = charge.age_ms.saturating_add(now_ms.abs_diff(self.head.watched_until));
+            Duration::from_millis(charge.age_ms) < FAILING_IS_FORGOTTEN_AFTER && !self.listed.contains(&charge.machine)
+        });
+
         let stored = |charge: &Charge| StoredCharge {
             machine: self.listed[charge.node],
             ground: charge.ground.as_str().to_owned(),
             age_ms: now.since(charge.at).as_millis() as u64,
         };
-        self.head.charges = Some(charges.iter().map(stored).collect());
+        all.extend(charges.iter().map(stored));
+        self.head.charges = Some(all);
     }
 
     /// Returns what a run that watches these `nodes` from now on continues.

@@ -1,0 +1,74 @@
+//! What a gateway holds against a node, in the form in which it hands that to its next run. Its checks cannot find it again, and its
+//! incidents do not have all of it: they name one kind of request, and nothing while the node is absent, out of service or well again.
+
+use failover::Timestamp;
+
+use crate::Errand;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Charge {
+    pub node: usize,
+    pub ground: Ground,
+    /// When the node has last failed, or was cleared.
+    pub at: Timestamp,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ground {
+    Blame(Errand),
+    /// See [`crate::Experience::suspected`].
+    Suspicion,
+    /// Another gateway has blamed it for bookings, and may be gone.
+    Hearsay,
+    /// Its blame for bookings has ended. A gateway that has missed that may bring it back.
+    Cleared,
+    /// One of the times that it has lately had this trouble, up to the number that makes it unstable.
+    Relapse(Trouble),
+    /// The last of those is not over, and so must not be counted once more.
+    Ongoing,
+}
+
+/// What is counted towards calling a node unstable, each kind by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trouble {
+    Absent,
+    CutOff,
+    FailingCalls,
+    Lagging,
+    Slow,
+    /// A single request has failed or stalled.
+    Error,
+}
+
+impl Trouble {
+    pub const ALL: [Self; 6] = [Self::Absent, Self::CutOff, Self::FailingCalls, Self::Lagging, Self::Slow, Self::Error];
+}
+
+impl Ground {
+    /// Returns the name in records.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Blame(errand) => errand.as_str(),
+            Self::Suspicion => "suspicion",
+            Self::Hearsay => "hearsay",
+            Self::Cleared => "cleared",
+            Self::Relapse(Trouble::Absent) => "was-absent",
+            Self::Relapse(Trouble::CutOff) => "was-cut-off",
+            Self::Relapse(Trouble::FailingCalls) => "was-failing-calls",
+            Self::Relapse(Trouble::Lagging) => "was-lagging",
+            Self::Relapse(Trouble::Slow) => "was-slow",
+            Self::Relapse(Trouble::Error) => "had-error",
+            Self::Ongoing => "ongoing",
+        }
+    }
+
+    pub fn all() -> impl Iterator<Item = Self> {
+        let of_travellers =
+            Errand::ALL.map(Self::Blame).into_iter().chain([Self::Suspicion, Self::Hearsay, Self::Cleared]);
+        of_travellers.chain(Trouble::ALL.map(Self::Relapse)).chain([Self::Ongoing])
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::all().find(|ground| ground.as_str() == name)
+    }
+}

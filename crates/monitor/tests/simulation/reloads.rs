@@ -1,0 +1,63 @@
+//! A gateway begins another run with each restart, pause or change of its list. That changes nothing about which nodes are unstable.
+
+use monitor::Key;
+
+use crate::cluster::Defect::{self, *};
+use crate::cluster::{Class, Effect};
+use crate::page::Page;
+use crate::rules::after;
+
+const DEFECTS: [Defect; 5] = [
+    Killed,
+    Frozen,
+    Isolated,
+    Requests(Class::Calls, Effect::Fail, 100),
+    Requests(Class::All, Effect::Delay(900), 100),
+];
+
+/// Lets time pass while the gateway restarts every 13 s. Returns whether it has called node 2 unstable meanwhile.
+fn pass(page: &mut Page, seconds: u64) -> bool {
+    let mut was_unstable = false;
+    for _ in 0..seconds {
+        if (page.now.as_millis() / 1_000).is_multiple_of(13) {
+            page.gateways[0].restart(&page.cluster, page.now);
+        }
+        page.pass(1);
+        was_unstable |= page.gateways[0].status().problem(Key::Unstable(2)).is_some();
+    }
+    was_unstable
+}
+
+/// Lets a defect of node 2 come and go once, and returns whether it is unstable afterwards.
+fn relapse(page: &mut Page, defect: Defect) -> bool {
+    page.cluster.defects = vec![(2, defect)];
+    pass(page, 20);
+    page.cluster.defects.clear();
+    pass(page, 19)
+}
+
+/// Regression test: "One may fail" beside a node that crashed again and again.
+#[test]
+fn a_node_is_unstable_from_its_third_relapse_although_no_run_has_seen_two() {
+    for defect in DEFECTS {
+        let mut page = after(0, &[]);
+        assert_eq!([(); 3].map(|()| relapse(&mut page, defect)), [false, false, true], "{defect:?}");
+    }
+}
+
+#[test]
+fn a_fault_that_outlasts_many_runs_is_no_relapse() {
+    for defect in DEFECTS {
+        assert!(!pass(&mut after(0, &[(2, defect)]), 120), "{defect:?}");
+    }
+}
+
+/// Regression test: each run began the minute anew.
+#[test]
+fn a_node_is_trusted_again_after_a_minute_although_no_run_has_lasted_so_long() {
+    let mut page = after(0, &[]);
+    assert_eq!([(); 3].map(|()| relapse(&mut page, Killed)).last(), Some(&true));
+
+    pass(&mut page, 60);
+    assert!(!pass(&mut page, 30));
+}
