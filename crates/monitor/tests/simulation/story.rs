@@ -31,7 +31,7 @@ pub enum Mishap {
     Dead(usize),
     /// It hears none of the others.
     Deaf(usize),
-    /// All are restarted when it begins.
+    /// All are restarted whenever it begins.
     Redeployed,
 }
 

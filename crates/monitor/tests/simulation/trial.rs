@@ -152,7 +152,9 @@ impl<'a> Trial<'a> {
     fn afflict_gateways(&mut self) {
         let second = self.second();
         let present = self.mishap.filter(|(_, begins, course)| course.is_active(*begins, second));
-        let is_redeployed = matches!(present, Some((Mishap::Redeployed, begins, _)) if begins == second);
+        let has_just_begun = |begins, course: Course| begins == second || !course.is_active(begins, second - 1);
+        let is_redeployed =
+            matches!(present, Some((Mishap::Redeployed, begins, course)) if has_just_begun(begins, course));
         let mishap = present.map(|(mishap, ..)| mishap);
 
         let Page { cluster, gateways, now, .. } = &mut self.page;
@@ -247,7 +249,10 @@ impl<'a> Trial<'a> {
     /// Returns the pages, and the gateway through which all people book, if there is one and it has not just been restarted.
     fn observers(&self) -> impl Iterator<Item = (&'static str, &Status)> {
         let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
-        let is_relearning = |(_, at, _): (Mishap, u64, Course)| (at..self.settles_from(at)).contains(&self.second());
+        let is_relearning = |(_, at, course): (Mishap, u64, Course)| {
+            let until = if matches!(course, Course::Recurring { .. }) { u64::MAX } else { self.settles_from(at) };
+            (at..until).contains(&self.second())
+        };
         let has_full_view = !self.story.is_spread && !self.story.mishap.is_some_and(is_relearning);
         let gateway = self.page.gateways.first().filter(|_| has_full_view).map(|first| ("gateway", first.status()));
         [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
