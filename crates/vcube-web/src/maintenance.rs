@@ -39,17 +39,19 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
     // A node without a quorum may have missed a change. If none has one, the longest log knows best, even that of a node which
     // has died since the last quorum. An older one may be from before a restore. Of equal logs, the one that was heard last counts.
     let quorum_at = members().filter_map(|node| node.quorum_at).max();
-    let standing = |node: &Health| {
-        let raft = &node.last_report.raft;
-        let index = raft.last_applied.or(raft.commit_index);
-        match node.report() {
-            Some(_) if raft.quorum != Some(false) => (true, None, true, None),
-            Some(_) => (false, index, true, None),
-            None => (false, index.filter(|_| node.heard_at >= quorum_at), false, node.heard_at),
+    let has_quorum = |node: &Health| node.report().is_some() && node.last_report.raft.quorum != Some(false);
+    // A node that rejoins has a quorum before it has applied what it has missed, and may be the first to report one.
+    let has_leader = members().any(|node| has_quorum(node) && node.last_report.raft.role == Some(Role::Leader));
+    let without_quorum = members().filter(|node| !has_leader && node.report().is_some() && !has_quorum(node));
+    let least_index = without_quorum.filter_map(log_index).max();
+    let standing = |node: &Health| match node.report() {
+        Some(_) if has_quorum(node) && log_index(node).is_none_or(|own| Some(own) >= least_index) => {
+            (true, None, true, None)
         }
+        Some(_) => (false, log_index(node), true, None),
+        None => (false, log_index(node).filter(|_| node.heard_at >= quorum_at), false, node.heard_at),
     };
     let best = members().map(standing).max();
-    // A node that rejoins has a quorum before it has applied what it has missed.
     let newest = members().filter(|node| Some(standing(node)) == best).max_by_key(|node| authority(node));
     let is_outdated = |node: &Health| {
         let own = &node.last_report;
@@ -82,6 +84,10 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
         .enumerate()
         .map(|(index, node)| is_member(node) && (is_listed(index, node) || is_marked(node)))
         .collect()
+}
+
+fn log_index(node: &Health) -> Option<u64> {
+    node.last_report.raft.last_applied.or(node.last_report.raft.commit_index)
 }
 
 /// The leader comes before a longer log, which may be from before a restore.
@@ -192,6 +198,20 @@ mod tests {
 
         let left_out_of_restore = node(2, "FOLLOWER", 900, json!([]));
         assert!(in_cluster(&[node(0, "LEADER", 9, json!([1])), stopped(1, json!([])), left_out_of_restore])[1]);
+    }
+
+    /// Regression test: a maintenance that had ended was recorded once more, for the second after an election.
+    #[test]
+    fn a_follower_that_is_the_first_to_report_a_quorum_is_not_believed_against_a_longer_log() {
+        let node = |id: u8, role: &str, quorum: bool, applied: u64, listed: Value| {
+            let report =
+                json!({ "nodeId": id, "role": role, "quorum": quorum, "lastApplied": applied, "maintenance": listed });
+            Health::after(&[Some(report)])
+        };
+        for (role, applied, is_out) in [("FOLLOWER", 8, false), ("FOLLOWER", 9, true), ("LEADER", 8, true)] {
+            let nodes = [node(0, "FOLLOWER", false, 9, json!([])), node(1, role, true, applied, json!([1]))];
+            assert_eq!(in_cluster(&nodes), [false, is_out], "{role}, {applied}");
+        }
     }
 
     #[test]
