@@ -263,20 +263,21 @@ impl Cluster {
 
     /// Restarts node `i` with its port and data. A running one is killed first. Returns when the node answers.
     pub async fn restart(&self, i: usize) -> Result<(), ClusterError> {
-        self.restart_with(i, &[]).await
-    }
-
-    /// Like [`Cluster::restart`], with `further` arguments for this one process.
-    #[doc(hidden)]
-    pub async fn restart_with(&self, i: usize, further: &[&str]) -> Result<(), ClusterError> {
         self.kill_if_running(i)?;
-        self.spawn(i, further)?;
+        self.spawn(i, &[])?;
         self.until(&format!("node {i} to answer"), || async move {
             self.check_running(i)?;
             Ok(self.health(i).await)
         })
         .await?;
         Ok(())
+    }
+
+    /// Kills node `i` if it runs, and starts it as an older backend, without waiting for it.
+    #[doc(hidden)]
+    pub fn downgrade(&self, i: usize) -> Result<(), ClusterError> {
+        self.kill_if_running(i)?;
+        self.spawn(i, &["--older"])
     }
 
     /// Kills node `i` if it runs, and deletes its data. After [`Cluster::restart`] it has an empty disk.

@@ -206,8 +206,8 @@ async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follow
 async fn a_node_that_has_got_an_older_version_in_its_maintenance_is_returned_to_service_by_the_cluster() {
     let World { browser, cluster, .. } = operator_of(ClusterOptions::default()).await;
     take_out(&browser, 0).await;
-    cluster.restart_with(0, &["--older"]).await.unwrap();
-    browser.run_async("await apiService.performHealthCheck()").await;
+    cluster.downgrade(0).unwrap();
+    browser.wait_for_text(SITUATION, "They do not report how many may fail").await;
 
     give_back(&browser, 0).await;
 }
