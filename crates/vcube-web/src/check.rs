@@ -41,7 +41,7 @@ pub async fn ask(
     *request.headers_mut() = headers;
     request.headers_mut().insert(ACCEPT, HeaderValue::from_static("application/json"));
     let exchange = async {
-        let (head, body) = server.send(path, request).await?.into_parts();
+        let (head, body) = server.send_repeatable(path, request).await?.into_parts();
         Ok(match Limited::new(body, BODY_LIMIT_BYTES).collect().await {
             Ok(body) => Ok(Response::from_parts(head, serde_json::from_slice(&body.to_bytes()).unwrap_or_default())),
             // What follows a status that fails the check does not matter.

@@ -1,7 +1,7 @@
 //! The connections to one server: a node, or another gateway.
 //!
 //! A connection has no task of its own. Whoever waits for a response drives it, and returns it for the next request
-//! afterwards. That takes less time for a call, and less memory for a stream. A request is never repeated.
+//! afterwards. That takes less time for a call, and less memory for a stream. Only the gateway's own checks are ever repeated.
 
 use std::error::Error;
 use std::io;
@@ -105,13 +105,44 @@ impl Upstream {
     pub async fn send(
         self: &Arc<Self>,
         target: &str,
-        mut request: Request<Full<Bytes>>,
+        request: Request<Full<Bytes>>,
     ) -> Result<Response<UpstreamBody>, Failure> {
+        let request = self.addressed(target, request)?;
+        self.exchange(self.reuse(), request).await
+    }
+
+    /// Like [`Self::send`], for a request that does no harm twice. A server may close an unused connection just when a request is on
+    /// its way, which is no fault (RFC 9112, 9.5), so it is then sent on a new one.
+    pub async fn send_repeatable(
+        self: &Arc<Self>,
+        target: &str,
+        request: Request<Full<Bytes>>,
+    ) -> Result<Response<UpstreamBody>, Failure> {
+        let request = self.addressed(target, request)?;
+        if let Some(connection) = self.reuse() {
+            let result = self.exchange(Some(connection), request.clone()).await;
+            if !matches!(result, Err(Failure::Unreachable { cause: Cause::Closed, .. })) {
+                return result;
+            }
+        }
+        self.exchange(None, request).await
+    }
+
+    fn addressed(&self, target: &str, mut request: Request<Full<Bytes>>) -> Result<Request<Full<Bytes>>, Failure> {
         let target = [&self.address.prefix, target].concat();
         *request.uri_mut() = Uri::try_from(target).map_err(|_| Failure::NoSuchCall)?;
         *request.version_mut() = Version::HTTP_11;
         request.headers_mut().insert(HOST, self.host.clone());
-        let mut connection = match self.reuse() {
+        Ok(request)
+    }
+
+    /// Sends a request on this `connection`, or on a new one.
+    async fn exchange(
+        self: &Arc<Self>,
+        connection: Option<Box<Connection>>,
+        request: Request<Full<Bytes>>,
+    ) -> Result<Response<UpstreamBody>, Failure> {
+        let mut connection = match connection {
             Some(connection) => connection,
             None => Box::pin(self.connect()).await.map_err(|error| failure_of(&*error))?,
         };
@@ -245,6 +276,30 @@ mod tests {
 
         #[cfg(unix)]
         assert!(matches!(failure_of(&io::Error::from(rustix::io::Errno::MFILE)), Failure::Busy));
+    }
+
+    /// Regression test: a node that kept connections for a second was "unstable".
+    #[tokio::test]
+    async fn only_a_repeatable_request_outlasts_a_connection_that_is_closed_as_it_arrives() {
+        use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let nodes = crate::testing::nodes(&format!("http://{}", listener.local_addr().unwrap()));
+        tokio::spawn(async move {
+            while let Ok((mut stream, _)) = listener.accept().await {
+                let mut request = [0; 1_024];
+                assert!(stream.read(&mut request).await.unwrap() > 0);
+                stream.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").await.unwrap();
+                assert!(stream.read(&mut request).await.unwrap() > 0);
+            }
+        });
+
+        let upstream = &nodes[0].upstream;
+        for _ in 0..3 {
+            assert!(upstream.send_repeatable("/", Request::default()).await.is_ok());
+        }
+        let call = upstream.send("/", Request::default()).await;
+        assert!(matches!(call, Err(Failure::Unreachable { cause: Cause::Closed, .. })));
     }
 
     #[tokio::test]
