@@ -198,6 +198,11 @@ impl Ledger {
         self.doubt.fail(read);
     }
 
+    /// Takes an attempt that a node has rejected whatever its seat, as for its token. Anybody can bring that about too.
+    pub fn count_rejection(&mut self, attempt: Attempt) {
+        self.doubt.reject(attempt);
+    }
+
     /// Records whether the gateway turns visitors away unheard, because it is full or refuses their pages.
     pub fn note_turning_away(&mut self, is_turning_away: bool) {
         self.is_turning_away = is_turning_away;

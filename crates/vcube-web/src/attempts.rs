@@ -59,6 +59,8 @@ pub struct Tally {
     pub counts: Attempts,
     /// The first of those that say something about their node.
     pub attempts: Vec<monitor::Attempt>,
+    /// The first of those that were [rejected](End::Rejected).
+    pub rejections: Vec<monitor::Attempt>,
     pub reads: Vec<ReadAttempt>,
 }
 
@@ -86,8 +88,10 @@ struct Identity {
 #[derive(Clone, Copy)]
 enum End {
     Open,
-    /// The backend has refused it in a way that says nothing about the cluster.
+    /// The backend has refused what was asked for, which says nothing about the cluster.
     Refused,
+    /// It has refused the traveller or the request, whatever the seat. That may be their mistake, or happen to everybody.
+    Rejected,
     With(Outcome),
 }
 
@@ -154,6 +158,14 @@ impl Identity {
             .map(|key| digest([key.as_bytes(), call.as_bytes(), token.unwrap_or_default(), body]));
         Self { booking, caller, order }
     }
+
+    /// Returns the attempt that ends now, after it has `waited`.
+    fn ending(self, outcome: Outcome, waited: Duration) -> monitor::Attempt {
+        let Self { booking, caller, order } = self;
+        // What one caller brings about by itself counts as one order, whichever seats it wants.
+        let order = if matches!(outcome, Outcome::Blocked | Outcome::Abandoned) { caller } else { order };
+        monitor::Attempt { booking, caller: Some(caller), order, began: clock::now().saturating_sub(waited), outcome }
+    }
 }
 
 impl End {
@@ -167,7 +179,8 @@ impl End {
             409 if serde_json::from_slice(body).is_ok_and(|body: Value| body["error"] == "seat_taken") => {
                 Outcome::Taken
             }
-            400..500 => return Self::Refused,
+            400 | 409 | 410 | 422 => return Self::Refused,
+            400..500 => return Self::Rejected,
             504 => Outcome::Unanswered,
             500.. if String::from_utf8_lossy(body).contains(LEGACY_NOT_LEADER_MESSAGE) => Outcome::Unavailable,
             _ => Outcome::Failed,
@@ -186,6 +199,12 @@ impl Drop for Attempt {
             End::With(_) if self.is_abandoned && waited >= PROMPT_WITHIN => Outcome::Abandoned,
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
+            End::Rejected => {
+                if tally.rejections.len() < MOST_KEPT {
+                    tally.rejections.extend(self.identity.map(|identity| identity.ending(Outcome::Blocked, waited)));
+                }
+                return tally.counts += Attempts { refused: 1, ..Attempts::default() };
+            }
             End::Open if waited < GIVEN_UP_AFTER.min(patience) => return,
             End::Open if waited < patience => Outcome::Abandoned,
             End::Open => Outcome::Unanswered,
@@ -196,12 +215,9 @@ impl Drop for Attempt {
             refused: (outcome == Outcome::Taken).into(),
             failed: outcome.is_failure().into(),
         };
-        if let Some(Identity { booking, caller, order }) = self.identity.filter(|_| tally.attempts.len() < MOST_KEPT) {
-            let began = clock::now().saturating_sub(waited);
-            // What one caller brings about by itself counts as one order, whichever seats it wants.
-            let order = if matches!(outcome, Outcome::Blocked | Outcome::Abandoned) { caller } else { order };
-            let booking = booking.filter(|_| outcome.is_failure() || waited < barely_in_time(self.page_timeout));
-            tally.attempts.push(monitor::Attempt { booking, caller: Some(caller), order, began, outcome });
+        if let Some(mut identity) = self.identity.filter(|_| tally.attempts.len() < MOST_KEPT) {
+            identity.booking.take_if(|_| !outcome.is_failure() && waited >= barely_in_time(self.page_timeout));
+            tally.attempts.push(identity.ending(outcome, waited));
         }
     }
 }

@@ -76,3 +76,20 @@ fn those_whom_the_gateway_turns_away_itself_leave_a_doubt_only_while_nobody_gets
         assert_eq!((experience.unserved.by_gateway, experience.unserved.by_nodes), (is_in_doubt, false), "second {at}");
     }
 }
+
+/// Regression test: "Bookings continue", while a leader of another version took nobody's token.
+#[test]
+fn rejected_bookings_leave_a_doubt_from_the_second_traveller_until_one_succeeds_and_raise_no_alarm() {
+    let page = after(0, &[]);
+    for (travellers, is_in_doubt) in [(1, false), (2, true), (40, true)] {
+        let mut ledger = Ledger::default();
+        for at in 1..=40 {
+            ledger.count_rejection(Attempt { caller: Some(at % travellers), ..keyed(at, Outcome::Blocked) });
+        }
+        let experience = ledger.review(second(40));
+        assert_eq!((experience.failures, experience.unserved.by_nodes), (None, is_in_doubt), "{travellers}");
+
+        ledger.count(&[(0, keyed(41, Outcome::Succeeded))], page.status(), second(41));
+        assert!(!ledger.review(second(41)).unserved.by_nodes);
+    }
+}

@@ -52,7 +52,7 @@ mod tests {
         let attempt =
             monitor::Attempt { booking, caller: None, order: 0, began: second(at), outcome: Outcome::Succeeded };
         let counts = Attempts { succeeded: 1, ..Attempts::default() };
-        let mut tally = Tally { counts, attempts: vec![attempt], reads: Vec::new() };
+        let mut tally = Tally { counts, attempts: vec![attempt], ..Tally::default() };
         replays.discount(&mut tally, second(at));
 
         assert_eq!(tally.counts.succeeded + tally.counts.refused, 1);

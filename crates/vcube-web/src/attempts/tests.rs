@@ -231,6 +231,20 @@ fn the_monitor_hears_how_each_attempt_has_ended_unless_it_was_refused() {
 }
 
 #[test]
+fn a_refusal_that_is_not_about_the_seat_is_kept_as_a_rejection() {
+    for (statuses, rejections) in [([401, 403, 404, 415], 4), ([400, 409, 410, 422], 0)] {
+        let tally = Arc::default();
+        for status in statuses {
+            let attempt = begin(&head(Method::POST, None), "/reservations/", b"", &tally);
+            attempt.unwrap().end(&answer(status, "application/json"), b"");
+        }
+
+        let tally = taken(&tally);
+        assert_eq!((tally.counts.refused, tally.attempts.len(), tally.rejections.len()), (4, 0, rejections));
+    }
+}
+
+#[test]
 fn a_conflict_is_an_answer_only_if_it_says_that_the_seat_is_taken() {
     let tally = Arc::default();
     for body in [r#"{"error":"seat_taken"}"#, r#"{"error":"key_in_progress"}"#, "[]", "seat_taken"] {
