@@ -10,6 +10,7 @@ use futures_util::future::LocalBoxFuture;
 use crate::driver::{Driver, Identity, Subscription, is_for};
 use crate::gateways::{Route, Sighting};
 use crate::pending::PendingWrites;
+use crate::vcube::interception::PublicRead;
 
 /// A function that returns a path which this user may always read.
 pub(crate) type SessionCheck = fn(&Identity) -> String;
@@ -36,7 +37,7 @@ pub(crate) struct ClientState {
     /// Whether these nodes require a token even for public data.
     pub requires_identity: Cell<bool>,
     /// The last read that they have served without one.
-    pub public_path: RefCell<Option<Rc<str>>>,
+    pub public_read: RefCell<Option<PublicRead>>,
     /// `false` if the client was built for a browser where there is none.
     pub has_transport: Cell<bool>,
 }
@@ -57,7 +58,7 @@ impl Client {
             token_issuer: Cell::new(None),
             identity_was_accepted: Cell::new(false),
             requires_identity: Cell::new(false),
-            public_path: RefCell::default(),
+            public_read: RefCell::default(),
             has_transport: Cell::new(true),
         }))
     }

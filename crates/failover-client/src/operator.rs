@@ -169,7 +169,7 @@ fn can_serve(node: &NodeSnapshot, active_drills: &[Drill]) -> bool {
 impl Client {
     pub fn set_list(&self, entries: &[ListEntry]) {
         self.0.requires_identity.set(false);
-        self.0.public_path.take();
+        self.0.public_read.take();
         self.0.driver.command(|core, now| core.set_list(entries, now));
     }
 

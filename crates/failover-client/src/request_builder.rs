@@ -215,8 +215,8 @@ impl RequestBuilder {
                 None => client.execute(request, caller).await?,
             };
 
-            if public_path.is_some() && response.is_success() {
-                client.0.public_path.replace(public_path.filter(|_| !client.0.requires_identity.get()));
+            if let Some(path) = public_path.filter(|_| response.is_success()) {
+                crate::vcube::interception::note_public_read(&client, path, &response);
             }
 
             // The layers below pass on a 4xx whose body was too large, because its status is enough for them.

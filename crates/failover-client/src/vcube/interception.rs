@@ -7,7 +7,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use failover::{NodeId, Timestamp};
+use failover::{Features, NodeId, Timestamp};
 
 use super::answer::has_contract_code;
 use super::session::is_auth_error;
@@ -20,6 +20,14 @@ use crate::{Client, Error};
 const MAX_NODES_TRIED: usize = 5;
 /// Only the status of a check counts, and a public list may be long.
 const MAX_CHECK_BYTES: usize = 16 * 1024;
+
+/// A read that was served without credentials.
+#[derive(Clone)]
+pub(crate) struct PublicRead {
+    path: Rc<str>,
+    /// Those of its node, if that had reported. Another version of the backend may require credentials for it.
+    features: Option<Features>,
+}
 
 /// The calls that are made for one request. They share its timeout, and what they find out about the nodes.
 pub(super) struct Calls<'a> {
@@ -76,7 +84,10 @@ impl<'a> Calls<'a> {
         }
 
         let health_path = self.client.features().map(|_| Rc::from(&*refused.protocol.health_path));
-        let public_path = self.client.0.public_path.borrow().clone();
+        let features = features_behind(self.client, refusal);
+        let is_of_same_backend =
+            |read: &PublicRead| read.features.zip(features).is_none_or(|(one, other)| one == other);
+        let public_path = self.client.0.public_read.borrow().clone().filter(is_of_same_backend).map(|read| read.path);
         for path in health_path.into_iter().chain(public_path) {
             if self.status_without_credentials(&path, refused, refusal).await? == refusal.status {
                 return refusal.node_id();
@@ -103,4 +114,14 @@ impl<'a> Calls<'a> {
 pub(crate) fn public_path(request: &CallRequest) -> Option<Rc<str>> {
     let is_plain_read = &*request.method == "GET" && !request.is_slow && *request.path != *request.protocol.health_path;
     (request.access == Access::Public && is_plain_read).then(|| Rc::clone(&request.path))
+}
+
+/// Remembers that such a request was served.
+pub(crate) fn note_public_read(client: &Client, path: Rc<str>, response: &Response) {
+    let read = PublicRead { path, features: features_behind(client, response) };
+    client.0.public_read.replace((!client.0.requires_identity.get()).then_some(read));
+}
+
+fn features_behind(client: &Client, response: &Response) -> Option<Features> {
+    client.0.driver.read(|core, _| core.reported_features_of(response.node_id()?))
 }

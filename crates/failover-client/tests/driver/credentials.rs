@@ -182,6 +182,19 @@ fn nodes_that_begin_to_require_the_token_for_public_reads_get_it_and_can_still_e
     assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })));
 }
 
+/// Regression test: after a rollback, travellers stayed signed in with a useless token, and were told of a firewall.
+#[test]
+fn a_read_that_another_version_of_the_backend_has_served_shows_no_barrier() {
+    let mut stage = behind_barriers_with_open_checks(&[], 401, "");
+    let earlier = |request: &Request| {
+        if request.url().ends_with("/api/health") { json(200, r#"{"status":"UP"}"#) } else { json(401, "") }
+    };
+    (0..3).for_each(|node| stage.script(node, Rc::new(earlier)));
+    stage.run(stage.api.perform_health_check());
+
+    assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })));
+}
+
 #[test]
 fn a_session_that_the_only_open_node_refuses_has_ended() {
     for (open, shut) in [(0, [1, 2]), (2, [0, 1])] {
