@@ -24,7 +24,7 @@ pub enum Ground {
     Cleared,
     /// One of the times that it has lately had this trouble, up to the number that makes it unstable.
     Relapse(Trouble),
-    /// The last of those is not over, and so must not be counted once more.
+    /// Some problem of it is not over. The next run finds that again, and must not take it for a new one.
     Ongoing,
 }
 

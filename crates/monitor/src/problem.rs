@@ -476,9 +476,9 @@ impl Track {
         self.problem().filter(|problem| problem.is_confirmed).map(|problem| problem.recorded_as)
     }
 
-    /// Returns whether the last occurrence that was counted may still be going on.
+    /// Returns whether it is going on, or the last occurrence that an earlier run has counted may be.
     pub fn may_go_on(&self) -> bool {
-        (self.is_active || self.may_be_inherited) && self.relapses.occurrences() > 0
+        self.is_active || (self.may_be_inherited && self.relapses.occurrences() > 0)
     }
 
     pub fn is_found(&self) -> bool {

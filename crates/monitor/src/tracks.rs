@@ -142,7 +142,8 @@ impl Tracks {
         }
 
         // A maintenance may have repaired it. One that was unstable has to show that.
-        if evidence.is_planned() && tracks.unstable.recorded().is_none() {
+        let was_unstable = tracks.unstable.recorded().is_some() || tracks.unstable.may_be_inherited;
+        if evidence.is_planned() && !was_unstable {
             tracks.forget_relapses();
         }
 

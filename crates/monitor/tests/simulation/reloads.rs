@@ -61,3 +61,17 @@ fn a_node_is_trusted_again_after_a_minute_although_no_run_has_lasted_so_long() {
     pass(&mut page, 60);
     assert!(!pass(&mut page, 30));
 }
+
+/// Regression test: a node was returned to service unrepaired, and counted as a spare.
+#[test]
+fn a_maintenance_clears_the_relapses_of_a_node_unless_it_is_unstable() {
+    for (relapses, is_unstable) in [(2, false), (3, true)] {
+        let mut page = after(0, &[]);
+        (0..relapses).for_each(|_| _ = relapse(&mut page, Killed));
+        page.gateways[0].out_of_service = vec![2];
+        pass(&mut page, 27);
+        page.gateways[0].out_of_service.clear();
+        assert_eq!(pass(&mut page, 3), is_unstable);
+        assert_eq!(relapse(&mut page, Killed), is_unstable);
+    }
+}
