@@ -198,9 +198,8 @@ impl Drop for Attempt {
             // The seat may be booked, but its traveller is not told.
             End::With(_) if self.is_abandoned && waited >= PROMPT_WITHIN => Outcome::Abandoned,
             End::With(outcome) => outcome,
-            End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
-            End::Rejected => {
-                if tally.rejections.len() < MOST_KEPT {
+            End::Refused | End::Rejected => {
+                if matches!(self.end, End::Rejected) && tally.rejections.len() < MOST_KEPT {
                     tally.rejections.extend(self.identity.map(|identity| identity.ending(Outcome::Blocked, waited)));
                 }
                 return tally.counts += Attempts { refused: 1, ..Attempts::default() };

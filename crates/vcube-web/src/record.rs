@@ -144,8 +144,8 @@ impl Record {
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         let mut content = locked(&self.content);
-        content.note_charges(&review.charges, now_ms, review.now);
         content.update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
+        content.note_charges(&review.charges, review.now);
         content.note_needs(&review.status.needs);
         drop(content);
 

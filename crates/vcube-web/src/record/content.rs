@@ -116,7 +116,7 @@ impl Content {
         }
         self.ended.extend(ended);
         self.head.open = open;
-        self.head.watched_until = now_ms;
+        self.watch_until(now_ms);
 
         // Such a time comes from a clock that was wrong, and would one day be taken for "just now".
         self.head.last_booking.take_if(|at| *at > now_ms + SEAMLESS_MS);

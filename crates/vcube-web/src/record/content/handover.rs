@@ -34,13 +34,12 @@ impl Content {
         Needs { groups, stand_ins: positions(&self.head.stand_ins) }
     }
 
-    /// Takes what is held against the nodes `now`, which are positions in the list. Call it before [`Self::update`].
+    /// Takes what is held against the nodes `now`, which are positions in the list.
     ///
     /// A machine that has left the list keeps its charges, because service discovery may drop it whenever it fails.
-    pub fn note_charges(&mut self, charges: &[Charge], now_ms: u64, now: Timestamp) {
+    pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
         let mut all = self.head.charges.take().unwrap_or_default();
-        all.retain_mut(|charge| {
-            charge.age_ms = charge.age_ms.saturating_add(now_ms.abs_diff(self.head.watched_until));
+        all.retain(|charge| {
             Duration::from_millis(charge.age_ms) < FAILING_IS_FORGOTTEN_AFTER && !self.listed.contains(&charge.machine)
         });
 
@@ -51,6 +50,15 @@ impl Content {
         };
         all.extend(charges.iter().map(stored));
         self.head.charges = Some(all);
+    }
+
+    /// Moves the end of the watched time, from which the age of each charge counts.
+    pub(super) fn watch_until(&mut self, now_ms: u64) {
+        let passed_ms = now_ms.abs_diff(self.head.watched_until);
+        for charge in self.head.charges.iter_mut().flatten() {
+            charge.age_ms = charge.age_ms.saturating_add(passed_ms);
+        }
+        self.head.watched_until = now_ms;
     }
 
     /// Returns what a run that watches these `nodes` from now on continues.
