@@ -97,7 +97,7 @@ texts! {
         member: Template<1> = t("Membre d’identifiant {0}"), t("Member with id {0}");
         unlisted_is_up = "répond", "answers";
         unlisted_is_down = "en panne", "down";
-        row_in_doubt = "absent de la liste d’une passerelle", "a gateway does not list it";
+        row_in_doubt = "absent à l’instant de la liste d’une passerelle", "just missing from a gateway’s list";
 
         all_answer = "Tous les nœuds répondent", "All nodes answer";
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";

@@ -220,6 +220,22 @@ pub(crate) fn end_name(incident: &Incident) -> &'static str {
     incident.end.map_or("", |end| StoredEnd::of(end).as_str())
 }
 
+/// What the list says to qualify the figures of an incident, as a field of the exports.
+pub(crate) struct Caveat {
+    pub name: &'static str,
+    pub applies_to: fn(&Incident) -> bool,
+}
+
+pub(crate) const CAVEATS: [Caveat; 4] = [
+    Caveat { name: "may_have_begun_earlier", applies_to: |incident| incident.is_beginning_unseen },
+    Caveat { name: "may_have_ended_later", applies_to: |incident| incident.may_go_on },
+    Caveat {
+        name: "more_attempts_may_have_failed",
+        applies_to: |incident| incident.may_lack_attempts && incident.lost_attempts().is_some(),
+    },
+    Caveat { name: "time_uncertain", applies_to: |incident| incident.is_time_uncertain },
+];
+
 /// Returns the export as JSON.
 pub(crate) fn to_json(all: &[Incident]) -> String {
     serde_json::to_string_pretty(&all.iter().map(exported).collect::<Value>()).unwrap_or_default()
@@ -234,8 +250,8 @@ fn exported(incident: &Incident) -> Value {
     if let Some(reason) = &incident.reason {
         fields["reason"] = reason.as_str().into();
     }
-    if incident.is_beginning_unseen {
-        fields["may_have_begun_earlier"] = true.into();
+    for caveat in CAVEATS.iter().filter(|caveat| (caveat.applies_to)(incident)) {
+        fields[caveat.name] = true.into();
     }
     if let Some(attempts) = incident.lost_attempts() {
         fields["booking_attempts_failed"] = attempts.into();
@@ -300,6 +316,21 @@ mod tests {
             assert_eq!([kind_name(&down), kind_name(&outage), end_name(&down)], ["node-failed", "outage", name]);
             assert_eq!([read_back(&down), read_back(&outage)], [down, outage]);
         }
+    }
+
+    /// Regression test: "at least 7" in the list was 7 in the file.
+    #[test]
+    fn an_export_qualifies_a_figure_as_the_list_does() {
+        let stop = Incident { source: status_record::Source::Gateways, failed_attempts: 7, ..stored(Kind::Stopped) };
+        let marks = |incident: Incident| {
+            let fields = exported(&incident);
+            Vec::from_iter(CAVEATS.iter().map(|caveat| caveat.name).filter(|name| fields[name] == true))
+        };
+
+        assert_eq!(marks(Incident { may_go_on: true, ..stop.clone() }), ["may_have_ended_later"]);
+        assert_eq!(marks(Incident { may_lack_attempts: true, ..stop.clone() }), ["more_attempts_may_have_failed"]);
+        assert_eq!(marks(Incident { is_time_uncertain: true, ..stop.clone() }), ["time_uncertain"]);
+        assert!(marks(stop).is_empty());
     }
 
     #[test]

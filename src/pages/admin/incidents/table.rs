@@ -3,11 +3,12 @@
 use status_record::Incident;
 
 use crate::config::topology;
-use crate::operator::storage::format::{StoredIncident, end_name, kind_name};
+use crate::operator::storage::format::{CAVEATS, StoredIncident, end_name, kind_name};
 use crate::operator::storage::is_episode;
 use crate::spreadsheet;
 
-const HEADINGS: [&str; 17] = [
+/// The [`CAVEATS`] follow these.
+const HEADINGS: [&str; 16] = [
     "began",
     "ended",
     "duration_s",
@@ -24,7 +25,6 @@ const HEADINGS: [&str; 17] = [
     "ended_zone",
     "booking_attempts_failed",
     "reason",
-    "may_have_begun_earlier",
 ];
 
 /// Formats incidents as CSV. `time` formats a time in milliseconds since 1970.
@@ -35,7 +35,7 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
         let cause = stored.cause.as_deref().filter(|_| !is_episode(incident.kind));
         let nodes: Vec<String> = stored.nodes.iter().map(|id| topology::describe(id)).collect();
         let lasted = stored.ended_ms.map(|ended| incident.lasted_ms(ended) as f64 / 1_000.0);
-        [
+        let facts = [
             time(stored.began_ms),
             stored.ended_ms.map(&time).unwrap_or_default(),
             lasted.map(tenths).unwrap_or_default(),
@@ -52,10 +52,10 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
             stored.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
             incident.lost_attempts().map(|count| count.to_string()).unwrap_or_default(),
             spreadsheet::text(incident.reason.as_deref().unwrap_or_default()),
-            incident.is_beginning_unseen.to_string(),
-        ]
+        ];
+        Vec::from_iter(facts.into_iter().chain(CAVEATS.map(|caveat| (caveat.applies_to)(incident).to_string())))
     });
-    spreadsheet::csv(&HEADINGS, records)
+    spreadsheet::csv(&Vec::from_iter(HEADINGS.into_iter().chain(CAVEATS.map(|caveat| caveat.name))), records)
 }
 
 #[cfg(test)]
@@ -79,9 +79,11 @@ mod tests {
         let row = written.lines().nth(1).unwrap_or_default().replace('"', "");
         assert_eq!(
             row,
-            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,,false"
+            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,,false,false,false,false"
         );
-        assert_eq!(written.lines().next().unwrap_or_default().replace('"', ""), HEADINGS.join(","));
+        let headings = written.lines().next().unwrap_or_default().replace('"', "");
+        assert!(headings.starts_with("began,ended,") && headings.ends_with(",time_uncertain"), "{headings}");
+        assert_eq!(headings.split(',').position(|heading| heading == "may_have_begun_earlier"), Some(16));
     }
 
     #[test]
@@ -112,8 +114,8 @@ mod tests {
         assert_eq!(
             written.lines().skip(1).collect::<Vec<_>>(),
             [
-                "1000,,,,maintenance,http://a,,0,0,,,Alice,UTC+00:00,,,fan,false",
-                "2000,,,,stopped,,,0,0,,,,UTC+00:00,,7,,true"
+                "1000,,,,maintenance,http://a,,0,0,,,Alice,UTC+00:00,,,fan,false,false,false,false",
+                "2000,,,,stopped,,,0,0,,,,UTC+00:00,,7,,true,false,false,false"
             ]
         );
     }

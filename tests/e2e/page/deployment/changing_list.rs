@@ -322,7 +322,7 @@ async fn a_machine_that_only_some_gateways_list_is_used_through_those_and_offers
 
     host.reload(0, &listing(&cluster, &[0, 2, 1])).await;
     come_back(&browser).await;
-    browser.wait_for_text(&row("Nice", "[data-node-state=healthy]"), "a gateway does not list it").await;
+    browser.wait_for_text(&row("Nice", "[data-node-state=healthy]"), "just missing from a gateway’s list").await;
     assert_eq!(browser.count(&row("Nice", " .node-actions button:enabled")).await, 0);
     assert_eq!(browser.count(&row("Lyon", " .node-actions button:enabled")).await, 2);
 }
@@ -337,7 +337,7 @@ async fn a_renamed_node_is_not_in_doubt_once_the_page_has_its_new_name() {
     host.reload(0, &named(&[("Paris", cluster.url(0)), ("Lyon", cluster.url(1)), ("Lille", cluster.url(2))])).await;
     wait_for_keys(&browser, &["Paris", "Lyon", "Lille"]).await;
     let said = browser.evaluate("document.querySelector('[data-node-key=Lille]').innerText").await.to_string();
-    assert!(said.contains("Lille") && !said.contains("a gateway does not list it"), "{said}");
+    assert!(said.contains("Lille") && !said.contains("just missing from a gateway’s list"), "{said}");
 }
 
 #[tokio::test]
