@@ -364,6 +364,7 @@ impl Ledger {
                 by_nodes: is_in_doubt && failures.is_none(),
                 by_gateway: self.is_turning_away && self.serves_nobody(now),
             },
+            stops_recur: false,
             failing_times: failing_nodes.keys().filter_map(|node| Some((*node, self.failing_time(*node)?))).collect(),
             failing_nodes,
             blamed_here: self.blamed().filter(|node| !self.suspects[node].is_hearsay()).collect(),

@@ -8,9 +8,9 @@ use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
 use crate::peers::Peers;
 use crate::policy::{ELECTS_WITHIN, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
-use crate::problem::Finding;
 use crate::relapses::Relapses;
 use crate::status::majority;
+use crate::track::Finding;
 use crate::unlisted::Unlisted;
 use crate::{Contact, Failing, Fault, Leader};
 

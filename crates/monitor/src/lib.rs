@@ -19,7 +19,8 @@
 //! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
-//! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
+//! | `problem` | which problems there are |
+//! | `track`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `confirmation` | when a problem is recorded and alerted |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `charge` | what a gateway holds against a node beyond the end of its run |
@@ -70,6 +71,7 @@ mod status;
 mod stop;
 mod streak;
 mod suspect;
+mod track;
 mod tracks;
 mod unlisted;
 mod usability;

@@ -4,8 +4,8 @@ use failover::Timestamp;
 
 use crate::evidence::Evidence;
 use crate::policy::PROGRESS_COUNTS_FOR;
-use crate::problem::Finding;
 use crate::replication::Replication;
+use crate::track::Finding;
 use crate::tracks::Tracks;
 use crate::{Fault, Key, NodeFacts};
 

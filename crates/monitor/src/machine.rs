@@ -18,10 +18,10 @@ use crate::policy::{
     BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
     STABLE_AFTER,
 };
-use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::stop::{Judgement, Stop};
+use crate::track::{Finding, Track};
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
     Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Recorded, ReliedOn,
@@ -195,6 +195,9 @@ impl Monitor {
         let logs = self.logs.review(&self.evidence, &self.tracks, now);
         let diagnosis = Diagnosis::new(&self.evidence);
         let is_opening = self.lookout.is_opening();
+        if !is_opening {
+            self.tracks.left_open.clear();
+        }
 
         let is_way_at_fault = self.stop(&diagnosis).is_way_at_fault();
         for (node, log) in logs.into_iter().enumerate() {

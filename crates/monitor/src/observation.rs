@@ -57,9 +57,7 @@ pub struct Recorded {
     pub scope: Scope,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
-    /// Bookings keep stopping or failing.
-    pub stops_recur: bool,
-    /// The latest such time was a stop at the gateway of the travellers alone.
+    /// When bookings were last stopped or failing, that was a stop at the gateway of the travellers alone.
     pub was_last_stop_at_gateway: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,

@@ -3,7 +3,7 @@
 use failover::{Duration, Timestamp};
 
 use crate::policy::{APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, TRAILING_ENTRIES};
-use crate::problem::Finding;
+use crate::track::Finding;
 use crate::{Fault, NodeFacts};
 
 #[derive(Clone, Copy, Debug, Default)]

@@ -10,8 +10,8 @@ use crate::lookout::Lookout;
 use crate::policy::{
     BOOKING_COUNTS_FOR, BOOKING_TAKES, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN, SLOW_FROM,
 };
-use crate::problem::Finding;
 use crate::status::majority;
+use crate::track::Finding;
 use crate::tracks::Tracks;
 use crate::{Contact, Elsewhere, Fault, Key, Scope};
 

@@ -7,8 +7,8 @@ use failover::{Maintenance, Timestamp, sort};
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
 use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, TESTS_ITSELF_WITHIN};
-use crate::problem::{Finding, Source, Track};
 use crate::relapses::Relapses;
+use crate::track::{Finding, Source, Track};
 use crate::{Contact, Experience, Failing, Failures, Fault, Key, Recorded, Subject};
 
 #[derive(Debug, Default)]
@@ -28,6 +28,8 @@ pub struct Tracks {
     pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
     /// For each node that is cut off: when its links were last not known to work, if that was a moment ago.
     pub unsound_at: BTreeMap<usize, Timestamp>,
+    /// The problems that were going on when an earlier run ended, until this one has had the time to find them again.
+    pub left_open: BTreeSet<Key>,
     pub by_gateways: Option<Recorded>,
     pub experience: Experience,
 }
@@ -142,8 +144,7 @@ impl Tracks {
         }
 
         // A maintenance may have repaired it. One that was unstable has to show that.
-        let was_unstable = tracks.unstable.recorded().is_some() || tracks.unstable.may_be_inherited;
-        if evidence.is_planned() && !was_unstable {
+        if evidence.is_planned() && !tracks.unstable.may_be_recorded() {
             tracks.forget_relapses();
         }
 
@@ -231,8 +232,7 @@ impl Tracks {
 
     /// Returns whether bookings keep stopping or failing, by what this observer or the gateways have seen.
     pub fn stops_recur(&self) -> bool {
-        let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.stops_recur);
-        is_recorded || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
+        self.experience.stops_recur || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
     }
 
     /// Returns the finding for a node that the page has left for a much faster one. The failover goes by its last sixteen reads,
@@ -318,7 +318,8 @@ impl Tracks {
     /// Returns [`crate::Status::doubtful_links`].
     pub fn doubtful_links(&self, diagnosis: &Diagnosis<'_>) -> BTreeSet<(usize, usize)> {
         let lately_cut = diagnosis.unproven_links.iter().filter(|link| self.links.contains_key(link));
-        sort::collect(diagnosis.failing_links.iter().chain(lately_cut).copied())
+        let left_open = self.left_open.iter().filter_map(|key| key.link());
+        sort::collect(diagnosis.failing_links.iter().chain(lately_cut).copied().chain(left_open))
     }
 
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::problem::Finding;
+use crate::track::Finding;
 use crate::{Fault, PeerReport};
 
 /// A member that a report names, and that is not known to be one of the listed nodes.

@@ -77,7 +77,8 @@ impl History {
                 recorded.recurring_links.insert((one.min(other), one.max(other)));
             }
         }
-        recorded.stops_recur = self.recurs(Kind::Stopped, now_ms) || self.recurs(Kind::FailingBookings, now_ms);
+        experience.stops_recur =
+            is_recent && (self.recurs(Kind::Stopped, now_ms) || self.recurs(Kind::FailingBookings, now_ms));
         let last_stop = self.incidents.iter().filter(|one| one.kind.is_of_bookings()).max_by_key(|one| one.began);
         recorded.was_last_stop_at_gateway = last_stop.is_some_and(|stop| stop.gateway.is_some());
 

@@ -109,7 +109,7 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
                 None => ledger.resume_failures(ended),
             },
             (Kind::Unstable, &[node]) => monitor.resume_instability(node, ended),
-            _ => {}
+            (kind, nodes) => kind.problem(nodes).into_iter().for_each(|key| monitor.resume_problem(key)),
         }
     }
     (monitor, ledger)

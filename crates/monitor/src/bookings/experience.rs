@@ -49,6 +49,8 @@ pub struct Experience {
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
     pub unserved: UnservedVisitors,
+    /// Bookings keep stopping or failing. Only the records can say.
+    pub stops_recur: bool,
     /// The nodes that fail travellers' reads or sign-ins, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,

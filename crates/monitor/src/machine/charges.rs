@@ -7,7 +7,8 @@ use failover::Timestamp;
 use super::Monitor;
 use crate::policy::RECURS_FROM;
 use crate::relapses::Relapses;
-use crate::{Charge, Ground, Trouble};
+use crate::track::Track;
+use crate::{Charge, Ground, Key, Trouble};
 
 impl Monitor {
     pub fn charges(&self) -> Vec<Charge> {
@@ -29,11 +30,14 @@ impl Monitor {
     pub fn resume_charge(&mut self, Charge { node, ground, at }: Charge) {
         match ground {
             Ground::Relapse(trouble) => self.relapses_mut(node, trouble).begin(at, at),
-            Ground::Ongoing => {
-                self.tracks.nodes[node].all_mut().into_iter().for_each(|track| track.may_be_inherited = true)
-            }
+            Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
             _ => {}
         }
+    }
+
+    /// Allows for a problem that was going on when an earlier run ended, until this one would have found it again.
+    pub fn resume_problem(&mut self, key: Key) {
+        self.tracks.left_open.insert(key);
     }
 
     /// Goes on distrusting a node that was unstable when an earlier run ended `at` this time, if its charges do not say why. It may have

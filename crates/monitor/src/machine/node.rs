@@ -45,9 +45,9 @@ impl Monitor {
             || tracks.lagging.is_recent()
             || evidence.fails_calls().is_none()
             || self.tracks.only_on_record().any(|key| key.subject() == Subject::Node(node));
-        // A page needs some seconds to find these itself.
-        let is_left_out_on_record =
-            [Key::Lagging(node), Key::CutOff(node)].into_iter().any(|key| self.tracks.is_recorded(key));
+        // A page needs some seconds to find these itself, and so does a gateway that has restarted.
+        let is_on_record = |key| self.tracks.is_recorded(key) || self.tracks.left_open.contains(&key);
+        let is_left_out_on_record = [Key::Lagging(node), Key::CutOff(node)].into_iter().any(is_on_record);
         let mut undecided = undecided(tracks.keyed(node));
         if self.tracks.experience.once_blamed.contains(&node) {
             undecided.extend([Key::FailingCalls(node), Key::Unstable(node)]);

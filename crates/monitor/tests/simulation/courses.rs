@@ -298,3 +298,15 @@ fn the_record_of_a_gateway_that_keeps_crashing_during_a_stop_can_be_merged() {
     tell(&Story { size: 3, gateways: 3, is_spread: true, faults, has_mistakes: true, mishap, ..Story::default() })
         .expect("all holds");
 }
+
+/// Regression test: "One may fail" for two seconds after each restart of the gateway.
+#[test]
+fn a_page_knows_that_bookings_keep_failing_while_the_only_gateway_restarts() {
+    let defect = Defect::Requests(Class::Bookings, Effect::Refuse, 100);
+    let fault = |node| Fault { node, defect, begins: 10, course: Course::Recurring { on: 24, off: 19 } };
+    for begins in 40..56 {
+        let mishap = Some((Mishap::Redeployed, begins, Course::Recurring { on: 2, off: 14 }));
+        let story = Story { size: 4, gateways: 1, faults: (0..4).map(fault).collect(), mishap, ..Story::default() };
+        assert!(matches!(tell(&story), Ok(())), "{story:?}");
+    }
+}

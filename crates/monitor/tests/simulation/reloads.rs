@@ -1,4 +1,4 @@
-//! A gateway begins another run with each restart, pause or change of its list. That changes nothing about which nodes are unstable.
+//! A gateway begins another run with each restart, pause or change of its list. That changes nothing about which nodes it counts on.
 
 use monitor::Key;
 
@@ -73,5 +73,22 @@ fn a_maintenance_clears_the_relapses_of_a_node_unless_it_is_unstable() {
         page.gateways[0].out_of_service.clear();
         assert_eq!(pass(&mut page, 3), is_unstable);
         assert_eq!(relapse(&mut page, Killed), is_unstable);
+    }
+}
+
+/// Regression test: for the seconds after each restart, `vcube_nodes_may_fail` counted on a node that lagged or had lost a link.
+#[test]
+fn a_lasting_fault_lowers_the_margin_from_the_first_second_of_a_run_and_only_while_it_lasts() {
+    for defect in [Stuck, Trailing, CutFrom(1), CannotReach(1)] {
+        let mut page = after(30, &[(2, defect)]);
+        for second in 0..30 {
+            pass(&mut page, 1);
+            assert_ne!(page.gateways[0].status().may_fail(), Some(1), "{defect:?} at {second} s");
+        }
+
+        page.cluster.defects.clear();
+        page.gateways[0].restart(&page.cluster, page.now);
+        page.pass(12);
+        assert_eq!(page.gateways[0].status().may_fail(), Some(1), "{defect:?}");
     }
 }

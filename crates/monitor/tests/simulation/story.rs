@@ -221,6 +221,11 @@ pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
             1 => Mishap::Deaf(gateway % story.gateways),
             _ => Mishap::Redeployed,
         };
+        // A run has to last long enough to find a fault.
+        let course = match course {
+            Course::Recurring { on, off } if mishap == Mishap::Redeployed => Course::Recurring { on, off: off.max(10) },
+            course => course,
+        };
         Story { is_spread: story.gateways > 1, mishap: Some((mishap, begins, course)), ..story }
     })
 }

@@ -56,6 +56,8 @@ struct Trial<'a> {
     unusable: BTreeSet<(usize, u64)>,
     /// The second in which a fault last began or ended.
     changed: u64,
+    /// The second in which all gateways were last restarted.
+    redeployed: Option<u64>,
     /// The nodes that each observer has called unstable.
     unstable: BTreeSet<(&'static str, usize)>,
     checked: BTreeSet<Vec<Claims>>,
@@ -108,6 +110,7 @@ impl<'a> Trial<'a> {
             truths: VecDeque::new(),
             unusable: BTreeSet::new(),
             changed: 0,
+            redeployed: None,
             unstable: BTreeSet::new(),
             checked: BTreeSet::new(),
         }
@@ -156,6 +159,9 @@ impl<'a> Trial<'a> {
         let is_redeployed =
             matches!(present, Some((Mishap::Redeployed, begins, course)) if has_just_begun(begins, course));
         let mishap = present.map(|(mishap, ..)| mishap);
+        if is_redeployed {
+            self.redeployed = Some(second);
+        }
 
         let Page { cluster, gateways, now, .. } = &mut self.page;
         for (number, gateway) in gateways.iter_mut().enumerate() {
@@ -183,8 +189,19 @@ impl<'a> Trial<'a> {
 
     /// Returns whether an observer cannot tell this fault from a dead node yet.
     fn looks_down(&self, fault: &Fault, who: &str) -> bool {
-        let watched_from = self.story.colleague_opens.filter(|_| who == "colleague").unwrap_or(0);
-        fault.looks_down(watched_from, self.second())
+        let watched_from = match who {
+            "colleague" => self.story.colleague_opens,
+            "gateway" => self.redeployed,
+            _ => None,
+        };
+        fault.looks_down(watched_from.unwrap_or(0), self.second())
+    }
+
+    /// Returns whether an observer may have yet to see again that a fault comes and goes. No run hands on the relapses of a link, or
+    /// one that it has not seen for long enough.
+    fn is_relearning(&self, who: &str) -> bool {
+        let has_just_restarted = self.redeployed.is_some_and(|at| self.second() < self.settles_from(at));
+        who == "gateway" && has_just_restarted && self.story.faults.iter().any(Fault::comes_and_goes)
     }
 
     /// Returns whether this was so at some time of which a statement may still speak.
@@ -246,15 +263,11 @@ impl<'a> Trial<'a> {
         cluster
     }
 
-    /// Returns the pages, and the gateway through which all people book, if there is one and it has not just been restarted.
+    /// Returns the pages, and the gateway through which all people book, if there is one.
     fn observers(&self) -> impl Iterator<Item = (&'static str, &Status)> {
         let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
-        let is_relearning = |(_, at, course): (Mishap, u64, Course)| {
-            let until = if matches!(course, Course::Recurring { .. }) { u64::MAX } else { self.settles_from(at) };
-            (at..until).contains(&self.second())
-        };
-        let has_full_view = !self.story.is_spread && !self.story.mishap.is_some_and(is_relearning);
-        let gateway = self.page.gateways.first().filter(|_| has_full_view).map(|first| ("gateway", first.status()));
+        let gateway =
+            self.page.gateways.first().filter(|_| !self.story.is_spread).map(|first| ("gateway", first.status()));
         [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
     }
 
@@ -322,6 +335,10 @@ impl<'a> Trial<'a> {
     fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
         // While bookings are in doubt, there is no margin, and no node is "safe to stop".
         for (who, status) in self.observers().filter(|(_, status)| !status.are_bookings_in_doubt()) {
+            if self.is_relearning(who) {
+                continue;
+            }
+
             let mut worst = self.at_its_known_worst(who);
             // A leader that fails its own requests interrupts bookings that no follower forwards, whatever is stopped.
             if !self.story.hinting.is_empty() && !worst.books(LUCKY, []) {

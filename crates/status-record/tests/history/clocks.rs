@@ -75,7 +75,7 @@ fn the_misdated_copies_of_two_stops_are_marked_and_are_no_further_relapse() {
     assert_eq!(found, [((Stopped, 935, 943), true), ((Stopped, 951, 966), true), ((Stopped, 974, 982), false)]);
 
     let observations = all.observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
-    assert!(matches!(&observations[1], Observation::Recorded(Some(recorded)) if !recorded.stops_recur));
+    assert!(matches!(&observations[0], Observation::Bookings(experience) if !experience.stops_recur));
 }
 
 #[test]
@@ -84,5 +84,5 @@ fn three_stops_in_one_record_recur_although_its_clock_is_disputed() {
     record.open[0].clock = Some(Agreement::Disputed);
 
     let observations = history(&[&of_page(record)]).observations(&words("a b c"), None, NOW * 1_000, Timestamp::ZERO);
-    assert!(matches!(&observations[1], Observation::Recorded(Some(recorded)) if recorded.stops_recur));
+    assert!(matches!(&observations[0], Observation::Bookings(experience) if experience.stops_recur));
 }
