@@ -38,8 +38,8 @@ impl Leadership {
         }
     }
 
-    pub fn has_taken_last_write(&self, node: NodeId) -> bool {
-        self.last_writer == Some(node)
+    pub fn last_writer(&self) -> Option<NodeId> {
+        self.last_writer
     }
 
     /// Returns the turn of `node` among those that have not confirmed the last write that they received.

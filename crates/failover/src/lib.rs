@@ -139,9 +139,9 @@
 //!
 //! [`outcome::Outcome::of_check`] classifies the answers to probes.
 //!
-//! A call's first retry is free if the node that it goes to is known to be healthy or, for a write, has taken the last one. So
-//! is the first that takes a write to a node which is avoided for its reads (`calls::avoided`). Other retries normally cost a
-//! token of the retry budget, and a call without one waits (`pay_for_retry`).
+//! A call's first retry is free if the node that it goes to is known to be healthy. So is the first that takes a write to the
+//! node which has taken the last one, or to a node which is avoided for its reads (`calls::avoided`). Other retries normally
+//! cost a token of the retry budget (`pay_for_retry`). Without one, a write goes to that last node, and otherwise a call waits.
 //!
 //! Where reads need a leader, no node serves them during an election. If a node was lost a moment ago, such reads wait, and
 //! one at a time is sent again until one is served (`calls::election`). When no node is usable, one that responds is asked

@@ -241,7 +241,11 @@ impl Failover {
 
         let is_paid = self.pay_for_retry(&mut call, index);
         if !is_paid {
-            self.handle_retry_without_token(call, index, why, now);
+            let is_allowed = |writer: &usize| self.suitability(*writer, &call, now) <= self.worst_allowed(&call);
+            match self.unasked_writer(&call).filter(is_allowed) {
+                Some(writer) => self.retry_on(call, writer, why, now),
+                None => self.handle_retry_without_token(call, index, why, now),
+            }
             return;
         }
 
@@ -252,24 +256,33 @@ impl Failover {
     }
 
     /// Takes a token from the retry budget unless the retry is free, and returns whether the retry may be made. A call's
-    /// first retry is free if its destination, the node at `index`, is known to be healthy, or has taken the last write
-    /// and gets another.
+    /// first retry is free if its destination, the node at `index`, is known to be healthy.
     fn pay_for_retry(&mut self, call: &mut Call, index: usize) -> bool {
         if call.retries.next_is_free {
             call.retries.next_is_free = false;
             return true;
         }
-        let takes_writes = !call.spec.read && self.leadership.has_taken_last_write(self.nodes[index].id);
-        if !call.retries.has_retried && (self.nodes[index].is_known_healthy() || takes_writes) {
+        if !call.retries.has_retried && self.nodes[index].is_known_healthy() {
             return true;
         }
-        // Every write may have to go there, and none of them would refill the budget.
+
+        // Every write may have to go to such a node, and none of them would refill the budget.
+        if self.unasked_writer(call) == Some(index) {
+            return true;
+        }
         if !call.spec.read && !call.retries.has_asked_avoided_node && self.is_avoided_for_calls(index) {
             call.retries.has_asked_avoided_node = true;
             return true;
         }
 
         self.budgets.retries.take()
+    }
+
+    /// Returns the node that has taken the last write, if `call` is another that has not been sent there yet.
+    fn unasked_writer(&self, call: &Call) -> Option<usize> {
+        let index = self.nodes.index_of(self.leadership.last_writer()?)?;
+        let was_asked = call.trace.iter().any(|step| step.node == self.nodes[index].url);
+        (!call.spec.read && !was_asked && !self.operator.has_pinned_node()).then_some(index)
     }
 
     /// Handles a call that the retry budget cannot pay for. It keeps waiting for its attempts in flight or, without

@@ -9,7 +9,7 @@ use failover::{
 };
 
 /// The expected hash. It changes with the rules of the core, but must not depend on the platform.
-pub const EXPECTED: u64 = 0x4b9d3f3634e554ae;
+pub const EXPECTED: u64 = 0xac2e11db9179434b;
 
 /// Returns the FNV-1a hash of all actions during the sequence, and of the journal.
 pub fn hash_of_the_story() -> u64 {

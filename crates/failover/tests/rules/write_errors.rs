@@ -212,3 +212,25 @@ fn a_keyed_write_goes_on_when_the_one_that_it_waits_for_is_cancelled() {
     world.tell(Event::Cancel { call: first });
     assert_eq!(world.path(second).len(), 3);
 }
+
+/// Regression test: once the retry budget was spent, each booking waited for its deadline.
+#[test]
+fn bookings_stay_quick_while_all_nodes_but_one_turn_them_away() {
+    for (count, status, pause_ms) in
+        [(3, 429, 2_000), (3, 429, 5_000), (5, 429, 5_000), (3, 503, 5_000), (5, 503, 2_000)]
+    {
+        for taker in 1..count {
+            let mut world = erring(count, Some(0), 1);
+            world.nodes.fill(writes_get(status));
+            world.nodes[taker] = SERVES;
+            for booking in 0..40 {
+                let began = world.now;
+                let call = run(&mut world, BOOKING);
+                let took = world.now.since(began);
+                assert!(is_booked_once(&world, call), "{status} at all but {taker} of {count}, booking {booking}");
+                assert!(took < Duration::from_secs(1), "{status} at all but {taker} of {count}: {took:?}");
+                world.advance(pause_ms);
+            }
+        }
+    }
+}
