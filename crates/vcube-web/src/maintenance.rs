@@ -3,13 +3,15 @@
 //! `config.json` may say so, or the cluster: a node marks its own responses, and each lists the ids of all in its health. The
 //! list is what counts for a node that is stopped.
 
+mod credence;
+
 use std::collections::BTreeSet;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
-use failover::Role;
 use monitor::Status;
 
 use crate::node::{Health, Node};
+use credence::is_member;
 
 const HEADER: HeaderName = HeaderName::from_static("x-node-maintenance");
 
@@ -33,34 +35,12 @@ pub fn of(nodes: &[Node], healths: &[Health], recorded: &[Option<String>], statu
 
 /// `unlisted` are the ids of the members that the gateway may not list; `None` while the nodes have yet to name them.
 fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[String]>) -> Vec<bool> {
-    let is_member = |node: &Health| !node.facts.answers_as_foreign();
     let members = || nodes.iter().filter(|node| is_member(node));
 
-    // A node without a quorum may have missed a change. If none has one, the longest log knows best, even that of a node which
-    // has died since the last quorum. An older one may be from before a restore. Of equal logs, the one that was heard last counts.
-    let quorum_at = members().filter_map(|node| node.quorum_at).max();
-    let has_quorum = |node: &Health| node.report().is_some() && node.last_report.raft.quorum != Some(false);
-    // A node that rejoins has a quorum before it has applied what it has missed, and may be the first to report one.
-    let has_leader = members().any(|node| has_quorum(node) && node.last_report.raft.role == Some(Role::Leader));
-    let without_quorum = members().filter(|node| !has_leader && node.report().is_some() && !has_quorum(node));
-    let least_index = without_quorum.filter_map(log_index).max();
-    let standing = |node: &Health| match node.report() {
-        Some(_) if has_quorum(node) && log_index(node).is_none_or(|own| Some(own) >= least_index) => {
-            (true, None, true, None)
-        }
-        Some(_) => (false, log_index(node), true, None),
-        None => (false, log_index(node).filter(|_| node.heard_at >= quorum_at), false, node.heard_at),
-    };
-    let best = members().map(standing).max();
-    let newest = members().filter(|node| Some(standing(node)) == best).max_by_key(|node| authority(node));
-    let is_outdated = |node: &Health| {
-        let own = &node.last_report;
-        let newest = newest.map_or(own, |newest| &newest.last_report);
-        newest.raft.last_applied > own.raft.last_applied && newest.maintenance != own.maintenance
-    };
-    let is_believed = |node: &Health| Some(standing(node)) == best && !is_outdated(node);
-    let listed: BTreeSet<&String> =
-        members().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
+    let is_believed = credence::believed(nodes);
+    let believed = nodes.iter().zip(&is_believed).filter(|(_, is_believed)| **is_believed);
+    let listed: BTreeSet<&String> = believed.flat_map(|(node, _)| &node.last_report.maintenance).collect();
+
     // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
     // have one of the listed ids that no other has. Otherwise it goes by its record: by the id, or by the last state.
     let ids: Vec<&String> = members().filter_map(|node| node.last_report.id.as_ref()).collect();
@@ -78,22 +58,12 @@ fn in_cluster(nodes: &[Health], recorded: &[Option<String>], unlisted: Option<&[
         (None, Some(Some(id))) if is_any_heard => listed.contains(id) && is_unique(id),
         _ => node.is_in_maintenance && (unclaimed > 0 || !is_any_heard),
     };
-    let is_marked = |node: &Health| is_believed(node) && node.last_report.is_marked;
+    let is_marked = |index: usize, node: &Health| is_believed[index] && node.last_report.is_marked;
     nodes
         .iter()
         .enumerate()
-        .map(|(index, node)| is_member(node) && (is_listed(index, node) || is_marked(node)))
+        .map(|(index, node)| is_member(node) && (is_listed(index, node) || is_marked(index, node)))
         .collect()
-}
-
-fn log_index(node: &Health) -> Option<u64> {
-    node.last_report.raft.last_applied.or(node.last_report.raft.commit_index)
-}
-
-/// The leader comes before a longer log, which may be from before a restore.
-fn authority(node: &Health) -> impl Ord + use<> {
-    let raft = &node.last_report.raft;
-    (raft.term, raft.role == Some(Role::Leader), raft.last_applied)
 }
 
 #[cfg(test)]
