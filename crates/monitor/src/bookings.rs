@@ -198,8 +198,10 @@ impl Ledger {
         self.doubt.fail(read);
     }
 
-    /// Takes an attempt that a node has rejected whatever its seat, as for its token. Anybody can bring that about too.
-    pub fn count_rejection(&mut self, attempt: Attempt) {
+    /// Takes an attempt that a node has rejected whatever its seat, as for its token. Anybody can bring that about too, so the node is
+    /// not blamed. But it is no substitute for one that takes bookings.
+    pub fn count_rejection(&mut self, node: usize, attempt: Attempt) {
+        self.outcomes.note_failure(Errand::Booking, node, attempt.began);
         self.doubt.reject(attempt);
     }
 

@@ -22,6 +22,8 @@ pub enum Ground {
     Hearsay,
     /// Its blame for bookings has ended. A gateway that has missed that may bring it back.
     Cleared,
+    /// It takes bookings at present, but has failed them again and again.
+    RecurringBlame,
     /// One of the times that it has lately had this trouble, up to the number that makes it unstable.
     Relapse(Trouble),
     /// Some problem of it is not over. The next run finds that again, and must not take it for a new one.
@@ -52,6 +54,7 @@ impl Ground {
             Self::Suspicion => "suspicion",
             Self::Hearsay => "hearsay",
             Self::Cleared => "cleared",
+            Self::RecurringBlame => "kept-failing-bookings",
             Self::Relapse(Trouble::Absent) => "was-absent",
             Self::Relapse(Trouble::CutOff) => "was-cut-off",
             Self::Relapse(Trouble::FailingCalls) => "was-failing-calls",
@@ -63,8 +66,12 @@ impl Ground {
     }
 
     pub fn all() -> impl Iterator<Item = Self> {
-        let of_travellers =
-            Errand::ALL.map(Self::Blame).into_iter().chain([Self::Suspicion, Self::Hearsay, Self::Cleared]);
+        let of_travellers = Errand::ALL.map(Self::Blame).into_iter().chain([
+            Self::Suspicion,
+            Self::Hearsay,
+            Self::Cleared,
+            Self::RecurringBlame,
+        ]);
         of_travellers.chain(Trouble::ALL.map(Self::Relapse)).chain([Self::Ongoing])
     }
 

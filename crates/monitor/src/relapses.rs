@@ -10,15 +10,17 @@ pub struct Relapses {
     occurrences: u32,
     /// When the first of these occurrences began.
     first: Timestamp,
+    /// When it last began or ended, moved on by the time for which it could not be seen since.
     changed: Timestamp,
+    reviewed: Option<Timestamp>,
 }
 
 impl Relapses {
-    pub const NONE: Self = Self { occurrences: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO };
+    pub const NONE: Self = Self { occurrences: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO, reviewed: None };
 
     /// Returns those of a problem that was known to recur `at` this time.
     pub const fn recurring(at: Timestamp) -> Self {
-        Self { occurrences: RECURS_FROM, first: at, changed: at }
+        Self { occurrences: RECURS_FROM, first: at, changed: at, reviewed: None }
     }
 
     /// Counts an occurrence that has been seen `since` then.
@@ -38,8 +40,8 @@ impl Relapses {
         self.changed = now;
     }
 
-    /// Records that the problem cannot be seen at this moment, which therefore earns no trust.
-    pub fn doubt(&mut self, now: Timestamp) {
+    /// Records that the problem is there at this moment, without counting that as another occurrence.
+    pub fn prolong(&mut self, now: Timestamp) {
         self.changed = now;
     }
 
@@ -47,6 +49,14 @@ impl Relapses {
         if now.since(self.changed) >= STABLE_AFTER {
             self.occurrences = 0;
         }
+        self.reviewed = Some(now);
+    }
+
+    /// Reviews a problem that cannot be seen. The time since the last review earns no trust, but takes none away either.
+    pub fn review_unseen(&mut self, now: Timestamp) {
+        let unseen_for = now.since(self.reviewed.unwrap_or(now));
+        self.review(now);
+        self.changed = now.min(self.changed + unseen_for);
     }
 
     pub const fn occurrences(self) -> u32 {

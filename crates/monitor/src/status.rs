@@ -180,7 +180,8 @@ impl NodeStatus {
     /// Returns whether it is healthy, or will be once it has been observed for a while.
     fn works(&self) -> bool {
         let is_about_address = |problem: &Problem| matches!(problem.key, Key::Misconfigured(_));
-        self.votes && self.contact.answers_well() && !self.is_suspected && self.problems.iter().all(is_about_address)
+        let has_no_problem = self.problems.iter().all(is_about_address) && self.excused.is_empty();
+        self.votes && self.contact.answers_well() && !self.is_suspected && has_no_problem
     }
 }
 

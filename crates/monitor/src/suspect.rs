@@ -69,6 +69,16 @@ impl Suspect {
         Self { is_blamed: true, witness: Witness::EarlierRun, failed_at: at, ..Self::new(at) }
     }
 
+    /// Returns one that an earlier run has seen to serve again, after it had failed `at` this time.
+    pub fn recovered(at: Timestamp) -> Self {
+        Self { witness: Witness::EarlierRun, served: SERVED_IN_A_ROW, failed_at: at, ..Self::new(at) }
+    }
+
+    /// Continues the [last recurrence](Self::last_recurrence) that an earlier run has seen.
+    pub fn resume_recurrence(&mut self, at: Timestamp) {
+        self.relapses = Relapses::recurring(at);
+    }
+
     pub fn since(&self) -> Timestamp {
         self.since
     }
@@ -118,6 +128,11 @@ impl Suspect {
     /// Returns since when it has failed again and again.
     pub fn recurs_since(&self) -> Option<Timestamp> {
         self.relapses.recurs_since()
+    }
+
+    /// Returns when it has last begun to fail, if it does so again and again.
+    pub fn last_recurrence(&self) -> Option<Timestamp> {
+        self.relapses.recurs().then(|| self.relapses.changed_at())
     }
 
     /// Takes an attempt that it has failed. While gateways `are_parted`, this one may never learn that another has served the

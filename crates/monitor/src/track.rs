@@ -83,10 +83,7 @@ impl Track {
     }
 
     fn follow(&mut self, source: Source, key: Key, finding: Finding, hold: Duration, now: Timestamp) {
-        self.relapses.review(now);
-        if finding == Finding::Unknown {
-            self.relapses.doubt(now);
-        }
+        self.review_relapses(finding, now);
 
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
@@ -104,10 +101,18 @@ impl Track {
         }
     }
 
+    fn review_relapses(&mut self, finding: Finding, now: Timestamp) {
+        if finding == Finding::Unknown {
+            self.relapses.review_unseen(now);
+        } else {
+            self.relapses.review(now);
+        }
+    }
+
     fn activate(&mut self, source: Source, now: Timestamp) {
         self.is_active = true;
         if (source == Source::Record || self.may_be_inherited) && self.relapses.occurrences() > 0 {
-            self.relapses.doubt(now);
+            self.relapses.prolong(now);
         } else {
             self.relapses.begin(self.found.map_or(now, |problem| problem.since), now);
         }
@@ -173,9 +178,12 @@ impl Track {
         }
     }
 
-    /// Takes the problem for absent, because it is planned. If it outlasts that, it begins then.
-    pub fn excuse(&mut self, now: Timestamp) {
-        self.relapses.review(now);
+    /// Takes a finding that is no problem, because it is planned. If it outlasts that, it begins then. It earns no trust either.
+    pub fn excuse(&mut self, finding: Finding, now: Timestamp) {
+        self.review_relapses(finding, now);
+        if matches!(finding, Finding::Present(_) | Finding::Certain(_)) {
+            self.relapses.prolong(now);
+        }
         self.end();
     }
 

@@ -66,7 +66,7 @@ impl Tracks {
     pub fn update_absence(&mut self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool, now: Timestamp) {
         let evidence = &diagnosis.evidence()[node];
         if evidence.is_planned() && !diagnosis.keeps_bookings_out(node) {
-            return self.nodes[node].absent.excuse(now);
+            return self.nodes[node].absent.excuse(diagnosis.absence(node), now);
         }
 
         let absence = match diagnosis.absence(node) {

@@ -214,7 +214,7 @@ impl Observer {
             self.replays.discount(&mut tally, now);
             all += tally.counts;
             attempts.extend(tally.attempts.into_iter().map(|attempt| (index, attempt)));
-            tally.rejections.into_iter().for_each(|attempt| self.run.ledger.count_rejection(attempt));
+            tally.rejections.into_iter().for_each(|attempt| self.run.ledger.count_rejection(index, attempt));
             for read in tally.reads {
                 self.run.ledger.count_read(index, read, self.run.monitor.status(), now);
             }

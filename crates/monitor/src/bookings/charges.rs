@@ -26,7 +26,10 @@ impl Ledger {
             at: *time.end(),
         });
         let suspicions = self.suspicions.all().map(|(node, at)| Charge { node, ground: Ground::Suspicion, at });
-        of_bookings.chain(of_reads).chain(suspicions).collect()
+        let recurring = self.suspects.iter().filter_map(|(&node, suspect)| {
+            Some(Charge { node, ground: Ground::RecurringBlame, at: suspect.last_recurrence()? })
+        });
+        of_bookings.chain(recurring).chain(of_reads).chain(suspicions).collect()
     }
 
     /// Continues a charge of an earlier run, which has `ended` at this time.
@@ -34,6 +37,9 @@ impl Ledger {
         match ground {
             Ground::Blame(Errand::Booking) => _ = self.suspects.insert(node, Suspect::inherited(at)),
             Ground::Blame(Errand::Before(step)) => self.reads.resume(node, step, at),
+            Ground::RecurringBlame => {
+                self.suspects.entry(node).or_insert_with(|| Suspect::recovered(at)).resume_recurrence(at);
+            }
             Ground::Suspicion => self.suspicions.resume(node, at, ended),
             Ground::Hearsay => self.adopt(node, Verdict { standing: Standing::Blamed, at }),
             Ground::Cleared => self.adopt(node, Verdict { standing: Standing::Cleared, at }),

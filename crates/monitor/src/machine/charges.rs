@@ -40,8 +40,8 @@ impl Monitor {
         self.tracks.left_open.insert(key);
     }
 
-    /// Goes on distrusting a node that was unstable when an earlier run ended `at` this time, if its charges do not say why. It may have
-    /// failed travellers, or the run was of an earlier version.
+    /// Goes on distrusting a node that was unstable when an earlier run ended `at` this time, if its charges do not say why. Its
+    /// address may have kept changing, or the run was of an earlier version.
     pub fn resume_instability(&mut self, node: usize, at: Timestamp) {
         if Trouble::ALL.into_iter().any(|trouble| self.relapses(node, trouble).recurs()) {
             return;

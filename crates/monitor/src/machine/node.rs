@@ -96,6 +96,8 @@ impl Monitor {
                 && is_sound
                 && !tracks.cut_off.is_found()
                 && !is_left_out_on_record
+                // The record has no problems of a node for as long as it has its maintenance.
+                && !self.tracks.on_record(node).is_out_of_service
                 && !diagnosis.seems_frozen(node)
                 && !may_fail_calls
                 && !has_yet_to_catch_up

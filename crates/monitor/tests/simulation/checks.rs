@@ -358,14 +358,16 @@ fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches
 
 /// Regression test: a node went on crashing after a short maintenance, and "one may fail" stood between the crashes.
 #[test]
-fn a_maintenance_neither_ends_nor_prolongs_the_minute_in_which_an_unstable_node_has_to_be_well() {
+fn an_unstable_node_has_to_be_well_for_a_minute_whether_it_is_in_a_maintenance_or_not() {
     let crash = |observer: &mut Observer| {
         for failure in [REFUSED, None] {
             observer.nodes[2].failure = failure;
             observer.pass(6);
         }
     };
-    for (crashes_before, crashes_in_maintenance, may_fail) in [(3, 2, 0), (3, 5, 1), (2, 2, 1)] {
+    for (crashes_before, crashes_in_maintenance, well_for, may_fail) in
+        [(3, 2, 0, 0), (3, 5, 0, 0), (3, 5, 55, 1), (2, 2, 0, 1)]
+    {
         // Failed requests for a report would be counted too.
         let mut observer = Observer::start();
         observer.nodes.iter_mut().for_each(|node| node.reply = Reply::Silent);
@@ -373,6 +375,7 @@ fn a_maintenance_neither_ends_nor_prolongs_the_minute_in_which_an_unstable_node_
         (0..crashes_before).for_each(|_| crash(&mut observer));
         observer.nodes[2].is_in_maintenance = true;
         (0..crashes_in_maintenance).for_each(|_| crash(&mut observer));
+        observer.pass(well_for);
 
         observer.nodes[2].is_in_maintenance = false;
         observer.pass(2);

@@ -84,7 +84,7 @@ fn rejected_bookings_leave_a_doubt_from_the_second_traveller_until_one_succeeds_
     for (travellers, is_in_doubt) in [(1, false), (2, true), (40, true)] {
         let mut ledger = Ledger::default();
         for at in 1..=40 {
-            ledger.count_rejection(Attempt { caller: Some(at % travellers), ..keyed(at, Outcome::Blocked) });
+            ledger.count_rejection(0, Attempt { caller: Some(at % travellers), ..keyed(at, Outcome::Blocked) });
         }
         let experience = ledger.review(second(40));
         assert_eq!((experience.failures, experience.unserved.by_nodes), (None, is_in_doubt), "{travellers}");

@@ -292,6 +292,9 @@ impl Gateway {
         let run = Incident::new(Kind::Watched, keys.to_vec(), calendar_ms(now));
         let mut conditions = vec![Incident { clock: Some(Agreement::Agreed), ..run }];
         conditions.extend(Incident::of_sight(self.monitor.status(), keys, now, calendar_ms(now)));
+        for node in &self.out_of_service {
+            conditions.push(Incident::new(Kind::Maintenance, vec![keys[*node].clone()], calendar_ms(now)));
+        }
         for (other, since) in &self.lost {
             conditions.extend(Incident::of_lost_gateway(&origin(*other), calendar_ms(*since), calendar_ms(now)));
         }

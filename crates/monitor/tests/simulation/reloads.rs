@@ -21,6 +21,8 @@ fn pass(page: &mut Page, seconds: u64) -> bool {
     for _ in 0..seconds {
         if (page.now.as_millis() / 1_000).is_multiple_of(13) {
             page.gateways[0].restart(&page.cluster, page.now);
+            // Its first review comes before any check has ended.
+            page.gateways[0].review(&page.cluster, &[], page.now);
         }
         page.pass(1);
         was_unstable |= page.gateways[0].status().problem(Key::Unstable(2)).is_some();
@@ -91,4 +93,60 @@ fn a_lasting_fault_lowers_the_margin_from_the_first_second_of_a_run_and_only_whi
         page.pass(12);
         assert_eq!(page.gateways[0].status().may_fail(), Some(1), "{defect:?}");
     }
+}
+
+/// Regression test: each run began the minute anew, because its first review had no check of the node.
+#[test]
+fn faults_that_are_more_than_a_minute_apart_make_no_node_unstable() {
+    for defect in [Killed, Frozen, Isolated, Requests(Class::All, Effect::Delay(900), 100)] {
+        let mut page = after(0, &[]);
+        for _ in 0..4 {
+            assert!(!relapse(&mut page, defect), "{defect:?}");
+            pass(&mut page, 59);
+        }
+    }
+}
+
+/// Regression test: a node went on crashing in its maintenance, and returned as a spare.
+#[test]
+fn a_node_that_is_down_in_its_maintenance_earns_no_trust() {
+    let mut page = after(0, &[]);
+    (0..3).for_each(|_| _ = relapse(&mut page, Killed));
+    page.gateways[0].out_of_service = vec![2];
+    (0..4).for_each(|_| _ = relapse(&mut page, Killed));
+    assert_eq!(page.gateways[0].status().healthy(), 2);
+
+    page.gateways[0].out_of_service.clear();
+    assert!(pass(&mut page, 3));
+    pass(&mut page, 45);
+    assert!(!pass(&mut page, 3));
+}
+
+/// Regression test: only an open incident had handed that on, and a maintenance ends those.
+#[test]
+fn a_node_that_kept_failing_bookings_stays_unstable_for_a_minute_also_in_a_maintenance() {
+    for out_of_service in [vec![], vec![2]] {
+        let mut page = after(60, &[(2, Requests(Class::Bookings, Effect::Fail, 50))]);
+        page.cluster.defects.clear();
+        page.gateways[0].out_of_service = out_of_service;
+        pass(&mut page, 27);
+        page.gateways[0].out_of_service.clear();
+        pass(&mut page, 2);
+        assert_eq!(page.gateways[0].status().may_fail(), Some(0));
+
+        pass(&mut page, 45);
+        assert_eq!(page.gateways[0].status().may_fail(), Some(1));
+    }
+}
+
+/// Regression test: "One may fail" for the second until the record said again that the node was unstable.
+#[test]
+fn a_page_counts_on_a_node_only_once_the_record_has_the_end_of_its_maintenance() {
+    let mut page = after(0, &[]);
+    page.gateways[0].out_of_service = vec![2];
+    page.pass(12);
+    assert_eq!(page.status().may_fail(), Some(0));
+
+    page.gateways[0].out_of_service.clear();
+    page.pass_until(|status| status.may_fail() == Some(1));
 }

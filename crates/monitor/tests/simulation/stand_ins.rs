@@ -481,3 +481,18 @@ proptest! {
         prop_assert!(!site.pass(30), "needed after the repair");
     }
 }
+
+/// Regression test: the proxies of the other nodes dropped the token, and the only node that took bookings was "safe to stop".
+#[test]
+fn a_node_is_needed_that_takes_the_bookings_which_the_others_reject() {
+    let page = without_service(&[2]);
+    for (next_taker, is_still_needed) in [(2, true), (0, false)] {
+        let mut ledger = Ledger::default();
+        (0..2).for_each(|node| ledger.count_rejection(node, keyed(1, Outcome::Blocked)));
+        blamed_after(&mut ledger, &page, (1, 1), &[(2, Outcome::Succeeded)]);
+        assert_eq!(needed(&mut ledger, 2), [2]);
+
+        blamed_after(&mut ledger, &page, (9, 9), &[(next_taker, Outcome::Succeeded)]);
+        assert_eq!(needed(&mut ledger, 40).contains(&2), is_still_needed);
+    }
+}
