@@ -272,6 +272,10 @@ impl Track {
         self.found.is_some()
     }
 
+    pub fn is_unconfirmed(&self) -> bool {
+        self.found.is_some_and(|problem| !problem.is_confirmed)
+    }
+
     /// Returns whether it is found, or has ended so recently that it may return.
     pub fn is_recent(&self) -> bool {
         self.is_found() || self.relapses.occurrences() > 0
@@ -284,6 +288,6 @@ impl Track {
 
     /// Returns whether a hold time is running.
     pub fn is_changing(&self) -> bool {
-        self.found.is_some_and(|problem| !problem.is_confirmed || problem.clearing_since.is_some())
+        self.is_unconfirmed() || self.found.is_some_and(|problem| problem.clearing_since.is_some())
     }
 }

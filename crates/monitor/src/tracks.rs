@@ -150,7 +150,11 @@ impl Tracks {
 
         let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
         let occurrences = relapses.occurrences().max(if recurs_at_gateways_since.is_some() { RECURS_FROM } else { 0 });
-        let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });
+        let instability = match Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences }) {
+            // A blame takes its place, and gets into the record a moment later.
+            Finding::Absent if tracks.unstable.is_found() && tracks.failing_calls.is_unconfirmed() => Finding::Unknown,
+            finding => finding,
+        };
         tracks.unstable.update(Key::Unstable(node), instability, now);
         tracks.unstable.backdate(relapses.recurs_since());
         tracks.unstable.backdate(recurs_at_gateways_since);

@@ -490,3 +490,20 @@ fn a_page_that_opens_does_not_count_on_a_node_that_the_gateways_find_lagging() {
         assert_ne!(page.status().may_fail(), Some(1), "at {second} s");
     }
 }
+
+/// Regression test: the record had neither problem for a second, so the page counted on the node and gave its all-clear.
+#[test]
+fn the_record_has_no_gap_when_an_unstable_node_fails_bookings_again() {
+    let mut page = after(60, &[(0, Requests(Class::Bookings, Effect::Fail, 50))]);
+    page.cluster.defects.clear();
+    page.pass(45);
+    assert_eq!(problems(&page), [Key::Unstable(0)]);
+
+    page.cluster.defects = vec![(0, Requests(Class::Bookings, Effect::Fail, 100))];
+    for second in 0..30 {
+        page.pass(1);
+        let mut open = page.load_history().open();
+        assert!(open.any(|one| matches!(one.kind, Kind::Unstable | Kind::FailingCalls)), "at {second} s");
+    }
+    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
+}
