@@ -83,7 +83,10 @@ impl<'a> Calls<'a> {
             return None;
         }
 
-        let health_path = self.client.features().map(|_| Rc::from(&*refused.protocol.health_path));
+        // A backend may require credentials for its health check, but it does not answer a sign-in with a web page.
+        let is_page_for_sign_in = refused.access == Access::Public && !refused.is_read && !super::is_no_page(refusal);
+        let is_health_public = self.client.features().is_some() || is_page_for_sign_in;
+        let health_path = is_health_public.then(|| Rc::from(&*refused.protocol.health_path));
         let features = features_behind(self.client, refusal);
         let is_of_same_backend =
             |read: &PublicRead| read.features.zip(features).is_none_or(|(one, other)| one == other);

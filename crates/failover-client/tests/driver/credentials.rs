@@ -7,7 +7,7 @@ use failover_client::failover::NodeUrl;
 use failover_client::http::Request;
 use failover_client::{ApiError, Identity, RequestBuilder};
 
-use crate::scripted::{Reaction, base, healthy, json};
+use crate::scripted::{Reaction, Script, base, healthy, json};
 use crate::{Stage, submit};
 
 const FORBIDDEN: &str = r#"{"timestamp":1,"status":403,"error":"Forbidden","path":"/"}"#;
@@ -126,6 +126,21 @@ fn a_refusal_of_everybody_at_all_nodes_is_neither_the_end_of_a_session_nor_a_wro
         let intercepted = ApiError::Refused { status: 403, code: Some("intercepted".into()), message: None };
         assert_eq!(errands(&mut stage), [(); 3].map(|()| Err(intercepted.clone())), "{status} {body}");
         assert_eq!(stage.requests().len(), 9, "each asks each node once");
+    }
+}
+
+/// Regression test: whoever opened the page outside of the company's network was told that their password was wrong.
+#[test]
+fn a_page_that_opens_behind_a_barrier_knows_it_by_the_web_page_that_answers_a_sign_in() {
+    for (status, body, is_barrier) in
+        [(403, "<html>", true), (401, "<html>", true), (403, FORBIDDEN, false), (401, "", false)]
+    {
+        let shut: Script = Rc::new(move |_| json(status, body));
+        let mut stage = Stage::with_scripts(3, [0, 1, 2].map(|node| (node, Rc::clone(&shut))));
+        let [.., sign_in] = errands(&mut stage);
+        let is_intercepted =
+            matches!(&sign_in, Err(ApiError::Refused { code: Some(code), .. }) if code == "intercepted");
+        assert_eq!(is_intercepted, is_barrier, "{status} {body}: {sign_in:?}");
     }
 }
 
