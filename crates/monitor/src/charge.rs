@@ -22,7 +22,7 @@ pub enum Ground {
     Hearsay,
     /// Its blame for bookings has ended. A gateway that has missed that may bring it back.
     Cleared,
-    /// It takes bookings at present, but has failed them again and again.
+    /// It has failed bookings again and again, whether or not it takes them at present.
     RecurringBlame,
     /// One of the times that it has lately had this trouble, up to the number that makes it unstable.
     Relapse(Trouble),

@@ -278,10 +278,10 @@ impl Failover {
         self.budgets.retries.take()
     }
 
-    /// Returns the node that has taken the last write, if `call` is another that has not been sent there yet.
+    /// Returns the node that has taken the last write, if `call` is another that has not been sent there yet, and need not avoid it.
     fn unasked_writer(&self, call: &Call) -> Option<usize> {
         let index = self.nodes.index_of(self.leadership.last_writer()?)?;
-        let was_asked = call.trace.iter().any(|step| step.node == self.nodes[index].url);
+        let was_asked = self.was_tried(index, call) || call.trace.iter().any(|step| step.node == self.nodes[index].url);
         (!call.spec.read && !was_asked && !self.operator.has_pinned_node()).then_some(index)
     }
 
