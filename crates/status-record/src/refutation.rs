@@ -14,6 +14,7 @@ const SHORTEST_REFUTATION_MS: u64 = 2_000;
 const DRIFTS_BY_ONE_IN: u64 = 1_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
+const RELAPSE_COUNTS_FOR_MS: u64 = monitor::STABLE_AFTER.as_millis() as u64;
 
 /// Returns when a gateway has recorded a topic, and no other knows better.
 pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
@@ -118,11 +119,12 @@ impl Witness {
             .then(|| start.saturating_sub(drift_ms)..end.saturating_add(drift_ms))
     }
 
-    /// Returns whether the node of an incident has failed travellers' calls here in its time.
+    /// Returns whether the node of an incident has failed travellers' calls here in its time, or so shortly before that the incident
+    /// continues one of an earlier run.
     fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
         let failures = self.incidents_of(&(Kind::FailingCalls, incident.subject.clone()));
         let of_travellers: Spans = failures.iter().filter(|one| !one.is_probed).map(Incident::span).collect();
-        of_travellers.overlaps(incident.span())
+        of_travellers.overlaps(incident.began.saturating_sub(RELAPSE_COUNTS_FOR_MS)..incident.span().end)
     }
 
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. The times
@@ -140,8 +142,7 @@ impl Witness {
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // Its gateway has not heard the node itself say so.
             Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
-            // One that has seen the node go down has counted that too.
-            Kind::Unstable => &[Kind::Unreachable],
+            Kind::Unstable => &[],
             // The nodes themselves say so, or only the gateway that people use sees it.
             _ => return Spans::default(),
         };
@@ -153,6 +154,9 @@ impl Witness {
         let mut silent: Vec<_> = seen.chain(self.unaware_of(nodes, counted_from)).collect();
         if kind.is_of_node() {
             silent.extend(self.knows_nothing_of(nodes));
+        }
+        if *kind == Kind::Unstable {
+            silent.extend(self.has_lately_missed(nodes));
         }
         if *kind == Kind::FailingCalls {
             silent.extend(self.unreported.iter().filter(|one| one.subject == nodes).map(Incident::span));
@@ -198,6 +202,14 @@ impl Witness {
         let only_here = topics.iter().flat_map(|topic| self.incidents_of(topic)).filter(|one| one.is_probed);
         let astray = self.times_of(&(Kind::Misconfigured, nodes.to_vec()));
         outdated.chain(only_here.map(Incident::span)).chain(astray).collect()
+    }
+
+    /// Returns when it has missed these nodes, or had within the minute for which a relapse counts. It cannot vouch for them then,
+    /// because it may not have seen every relapse.
+    fn has_lately_missed(&self, nodes: &[String]) -> Vec<Range<u64>> {
+        let topics = Kind::ABSENCES.map(|kind| (kind, nodes.to_vec()));
+        let absences = topics.iter().flat_map(|topic| self.times_of(topic));
+        absences.map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has

@@ -175,7 +175,7 @@ fn a_gateway_does_not_refute_what_another_problem_has_hidden_from_it() {
         (Unstable, Unreachable, true),
         (Gateway, Stopped, true),
         (Slow, Lagging, false),
-        (Unstable, Down, false),
+        (Unstable, Down, true),
         (Down, Unreachable, false),
         (Lagging, Slow, true),
     ];
@@ -283,6 +283,21 @@ fn a_cut_off_that_a_gateway_has_only_inferred_is_refuted_by_one_that_reaches_the
 
         assert_eq!(facts(&[&of_page(own), other]) == [(CutOff, 100, 120)], is_listed);
     }
+}
+
+/// Regression test: the entry that a gateway continued after its restart had no failing calls of its own, and was refuted.
+#[test]
+fn a_node_stays_unstable_for_its_failed_calls_over_a_restart_of_their_gateway() {
+    let used = gateway(&[(Watched, 1, 130), (FailingCalls, 100, 120), (Watched, 132, NOW), (Unstable, 132, 180)]);
+    assert!(facts(&[&used, &gateway(&[(Watched, 1, NOW)])]).contains(&(Unstable, 132, 180)));
+}
+
+/// Regression test: a gateway that had slept through one of three crashes overruled the one that had seen all.
+#[test]
+fn a_gateway_does_not_refute_that_a_node_is_unstable_within_a_minute_of_missing_it() {
+    let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 236)]);
+    let rebooted = gateway(&[(Watched, 1, 130), (Down, 100, 104), (Watched, 144, NOW), (Down, 172, 176)]);
+    assert!(facts(&[&watchful, &rebooted]).contains(&(Unstable, 172, 236)));
 }
 
 #[test]
