@@ -115,9 +115,10 @@ impl Evidence {
             self.lone_failures = LoneFailures::default();
             None
         };
-        if (begins_to_fail || self.is_stall(took) || lone_failure == Some(CheckFailure::Interruption))
-            && !self.is_planned()
-        {
+        let is_error = begins_to_fail || self.is_stall(took) || lone_failure == Some(CheckFailure::Interruption);
+        if is_error && self.is_planned() {
+            self.errors.prolong_if_recurring(now);
+        } else if is_error {
             self.errors.begin(now, now);
             self.are_errors_shared = false;
         }

@@ -91,9 +91,7 @@ impl Monitor {
             Sight::Paused => self.status.sight = Sight::Paused,
             Sight::Offline { has_network } => {
                 self.interrupt(now);
-                // What came and went may have been the observer's own connection.
-                self.evidence.iter_mut().for_each(Evidence::forget_relapses);
-                self.tracks.of_cluster_mut().for_each(|track| track.relapses = Relapses::NONE);
+                self.forget_own_relapses();
                 self.lookout.go_offline(has_network);
 
                 let has_network = self.lookout.has_network();
@@ -162,6 +160,26 @@ impl Monitor {
         self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
     }
 
+    /// Forgets what has come and gone, which may have been the observer's own connection. That does not explain a node which was
+    /// unstable beside a steady one.
+    fn forget_own_relapses(&mut self) {
+        let Tracks { nodes, links, stopped, failing_bookings, unlisted_down, .. } = &mut self.tracks;
+        let relapses =
+            nodes.iter().zip(&self.evidence).map(|(tracks, node)| tracks.relapses().or_more_frequent(node.errors));
+        // The loss of the connection may have counted once.
+        let is_any_steady = relapses.map(Relapses::occurrences).any(|count| count <= 1);
+
+        for (tracks, evidence) in nodes.iter_mut().zip(&mut self.evidence) {
+            if !is_any_steady || tracks.unstable.recorded().is_none() {
+                evidence.forget_relapses();
+                tracks.forget_relapses();
+            }
+        }
+        for track in links.values_mut().chain([stopped, failing_bookings, unlisted_down]) {
+            track.relapses = Relapses::NONE;
+        }
+    }
+
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
     fn review_evidence(&mut self, now: Timestamp) {
         let reached = by_tests(&self.evidence);
@@ -169,6 +187,9 @@ impl Monitor {
         for (node, is_reached) in reached.into_iter().enumerate() {
             self.evidence[node].review_peers(missed[node]);
             self.evidence[node].review_contact(self.tracks.on_record(node), now);
+            if self.tracks.nodes[node].is_briefly_gone(&self.evidence[node]) {
+                self.evidence[node].errors.prolong_if_recurring(now);
+            }
             if is_reached == Some(false) {
                 self.evidence[node].forget_dropouts();
             }

@@ -116,7 +116,7 @@ impl Status {
         self.relied_on.iter().any(|group| group.len() == 1 && group.contains(&node))
     }
 
-    /// Returns the nodes in service that travellers depend on, if that leaves less of a margin than the majority does, and the
+    /// Returns the fewest nodes in service that some travellers depend on, if that leaves less of a margin than the majority does, and the
     /// observer does not see the reason itself.
     pub fn bottleneck(&self) -> Vec<usize> {
         if self.relied_on.is_empty() {
@@ -125,8 +125,10 @@ impl Status {
 
         let tolerance = self.tolerance(&[]);
         let narrow = self.relied_on.difference(&self.ways_to_leader).filter(|group| Some(group.len()) <= tolerance);
-        let nodes: BTreeSet<usize> = narrow.flatten().copied().collect();
-        nodes.into_iter().filter(|node| self.nodes[*node].maintenance.is_none()).collect()
+        let in_service = |group: &BTreeSet<usize>| {
+            Vec::from_iter(group.iter().copied().filter(|node| self.nodes[*node].maintenance.is_none()))
+        };
+        narrow.map(in_service).filter(|nodes| !nodes.is_empty()).min_by_key(Vec::len).unwrap_or_default()
     }
 
     /// Whatever the majority, one node of each group that travellers rely on has to remain.

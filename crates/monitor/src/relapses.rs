@@ -45,6 +45,13 @@ impl Relapses {
         self.changed = now;
     }
 
+    /// Begins the minute anew in which a problem that recurs has to stay away.
+    pub fn prolong_if_recurring(&mut self, now: Timestamp) {
+        if self.recurs() {
+            self.prolong(now);
+        }
+    }
+
     pub fn review(&mut self, now: Timestamp) {
         if now.since(self.changed) >= STABLE_AFTER {
             self.occurrences = 0;

@@ -83,7 +83,12 @@ impl Track {
     }
 
     fn follow(&mut self, source: Source, key: Key, finding: Finding, hold: Duration, now: Timestamp) {
-        self.review_relapses(finding, now);
+        // Time earns no trust that was lost unless the problem is seen to be absent. But it parts one fault from the next.
+        if finding == Finding::Unknown && (self.is_active || self.relapses.recurs()) {
+            self.relapses.review_unseen(now);
+        } else {
+            self.relapses.review(now);
+        }
 
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
@@ -98,14 +103,6 @@ impl Track {
                     self.activate(source, now);
                 }
             }
-        }
-    }
-
-    fn review_relapses(&mut self, finding: Finding, now: Timestamp) {
-        if finding == Finding::Unknown {
-            self.relapses.review_unseen(now);
-        } else {
-            self.relapses.review(now);
         }
     }
 
@@ -178,12 +175,9 @@ impl Track {
         }
     }
 
-    /// Takes a finding that is no problem, because it is planned. If it outlasts that, it begins then. It earns no trust either.
-    pub fn excuse(&mut self, finding: Finding, now: Timestamp) {
-        self.review_relapses(finding, now);
-        if matches!(finding, Finding::Present(_) | Finding::Certain(_)) {
-            self.relapses.prolong(now);
-        }
+    /// Takes the problem for absent, because it is planned. If it outlasts that, it begins then.
+    pub fn excuse(&mut self, now: Timestamp) {
+        self.relapses.review(now);
         self.end();
     }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
+use crate::evidence::Evidence;
 use crate::observation::OnRecord;
 use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, TESTS_ITSELF_WITHIN};
 use crate::relapses::Relapses;
@@ -66,7 +67,7 @@ impl Tracks {
     pub fn update_absence(&mut self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool, now: Timestamp) {
         let evidence = &diagnosis.evidence()[node];
         if evidence.is_planned() && !diagnosis.keeps_bookings_out(node) {
-            return self.nodes[node].absent.excuse(diagnosis.absence(node), now);
+            return self.nodes[node].absent.excuse(now);
         }
 
         let absence = match diagnosis.absence(node) {
@@ -143,11 +144,7 @@ impl Tracks {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
         }
 
-        // A maintenance may have repaired it. One that was unstable has to show that.
-        if evidence.is_planned() && !tracks.unstable.may_be_recorded() {
-            tracks.forget_relapses();
-        }
-
+        tracks.review_relapses(evidence, now);
         let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
         let occurrences = relapses.occurrences().max(if recurs_at_gateways_since.is_some() { RECURS_FROM } else { 0 });
         let instability = match Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences }) {
@@ -400,6 +397,8 @@ pub struct NodeTracks {
     pub unstable: Track,
     pub slow: Track,
     pub misconfigured: Track,
+    /// The node was in maintenance at the last review.
+    is_planned: bool,
 }
 
 impl NodeTracks {
@@ -409,7 +408,7 @@ impl NodeTracks {
 
     /// Returns the relapses of the most frequent of its problems.
     pub fn relapses(&self) -> Relapses {
-        let Self { absent, cut_off, failing_calls, lagging, slow, misconfigured, unstable: _ } = self;
+        let Self { absent, cut_off, failing_calls, lagging, slow, misconfigured, unstable: _, is_planned: _ } = self;
         let all = [absent, cut_off, failing_calls, lagging, slow, misconfigured].map(|track| track.relapses);
         all.into_iter().fold(Relapses::NONE, Relapses::or_more_frequent)
     }
@@ -418,9 +417,32 @@ impl NodeTracks {
         self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
     }
 
+    /// Applies what holds for all problems of the node together.
+    fn review_relapses(&mut self, evidence: &Evidence, now: Timestamp) {
+        // A maintenance may repair it, and so may a restart in one. A node that was unstable has to show that.
+        let was_planned = std::mem::replace(&mut self.is_planned, evidence.is_planned());
+        let may_be_repaired = self.is_planned && (!was_planned || evidence.contact() == Contact::Lost);
+        if may_be_repaired && !self.unstable.may_be_recorded() {
+            self.forget_relapses();
+        }
+
+        if self.is_briefly_gone(evidence) {
+            let Self { absent, cut_off, failing_calls, lagging, slow, .. } = self;
+            let hidden =
+                [cut_off, failing_calls, lagging, slow].into_iter().chain(evidence.is_planned().then_some(absent));
+            hidden.for_each(|track| track.relapses.prolong_if_recurring(now));
+        }
+    }
+
+    /// Returns whether the node is gone, so that it shows none of its problems and is not well either. An outage that lasts is a
+    /// problem of its own, after which the count begins anew.
+    pub fn is_briefly_gone(&self, evidence: &Evidence) -> bool {
+        evidence.contact() == Contact::Lost && (evidence.is_planned() || self.absent.relapses.occurrences() > 0)
+    }
+
     /// Lets the problems that outlast a maintenance begin at its end.
     fn postpone(&mut self, now: Timestamp) {
-        let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _ } = self;
+        let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _, is_planned: _ } = self;
         for track in [cut_off, failing_calls, lagging, unstable, slow] {
             track.finish_clearing();
             track.postpone(now);
@@ -428,7 +450,7 @@ impl NodeTracks {
     }
 
     pub fn all_mut(&mut self) -> [&mut Track; 7] {
-        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = self;
+        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, is_planned: _ } = self;
         [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
     }
 
@@ -438,7 +460,7 @@ impl NodeTracks {
 
     pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {
         // A track that is added must not be forgotten here.
-        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = self;
+        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, is_planned: _ } = self;
         [
             (Key::Absent(node), absent),
             (Key::CutOff(node), cut_off),

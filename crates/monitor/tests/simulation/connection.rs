@@ -194,3 +194,19 @@ fn requests_that_only_this_page_loses_make_a_node_unstable_only_without_a_gatewa
         assert_eq!(page.status().problem(Key::Unstable(2)).is_some(), !has_gateway);
     }
 }
+
+/// Regression test: "One may fail" beside a node that kept crashing, once the laptop had changed its network.
+#[test]
+fn a_page_that_was_offline_for_a_moment_still_knows_that_one_node_is_unstable() {
+    let mut page = calm_page();
+    for defects in [vec![(2, Defect::Killed)], vec![]].into_iter().cycle().take(6) {
+        page.cluster.defects = defects;
+        page.pass(12);
+    }
+    for sight in [Sight::Offline { has_network: false }, Sight::Clear] {
+        page.sight = sight;
+        page.pass(2);
+    }
+    page.pass(15);
+    assert_eq!((page.status().problem(Key::Unstable(2)).is_some(), page.status().may_fail()), (true, Some(0)));
+}

@@ -150,3 +150,60 @@ fn a_page_counts_on_a_node_only_once_the_record_has_the_end_of_its_maintenance()
     page.gateways[0].out_of_service.clear();
     page.pass_until(|status| status.may_fail() == Some(1));
 }
+
+/// Regression test: only the crashes of a node were remembered while it was switched off.
+#[test]
+fn an_unstable_node_earns_no_trust_while_it_is_gone_whatever_its_fault_was() {
+    let cases = DEFECTS.into_iter().flat_map(|defect| [(defect, vec![2], 150), (defect, vec![], 50)]);
+    for (defect, out_of_service, gone_for) in cases {
+        let mut page = after(0, &[]);
+        (0..3).for_each(|_| _ = relapse(&mut page, defect));
+        (page.gateways[0].out_of_service, page.cluster.defects) = (out_of_service, vec![(2, Killed)]);
+        pass(&mut page, gone_for);
+        page.cluster.defects.clear();
+        pass(&mut page, 6);
+        page.gateways[0].out_of_service.clear();
+        assert!(pass(&mut page, 3), "{defect:?}");
+    }
+}
+
+/// Regression test: a maintenance forgave the faults that began in it too.
+#[test]
+fn a_node_that_keeps_being_cut_off_in_its_maintenance_returns_as_unstable() {
+    let mut page = after(0, &[]);
+    page.gateways[0].out_of_service = vec![2];
+    for defects in [vec![(2, Isolated)], vec![]].into_iter().cycle().take(6) {
+        page.cluster.defects = defects;
+        page.pass(12);
+    }
+    page.gateways[0].out_of_service.clear();
+    assert!(pass(&mut page, 3));
+}
+
+/// Regression test: "3 faults in quick succession", of which two lay before a long stop.
+#[test]
+fn a_stop_of_more_than_a_minute_parts_the_faults_of_a_node() {
+    let mut page = after(0, &[]);
+    (0..2).for_each(|_| _ = relapse(&mut page, Isolated));
+    page.cluster.defects = vec![(0, Killed), (1, Killed)];
+    pass(&mut page, 70);
+    page.cluster.defects.clear();
+    pass(&mut page, 15);
+    assert!(!relapse(&mut page, Isolated));
+}
+
+/// Regression test: its requests were not counted in a maintenance, so that "Resolved" came between two pauses.
+#[test]
+fn a_node_that_goes_on_stalling_in_its_maintenance_stays_unstable() {
+    let mut page = after(0, &[]);
+    for stall in 0..12 {
+        page.gateways[0].out_of_service = if stall < 4 { vec![] } else { vec![2] };
+        page.cluster.defects = vec![(2, Requests(Class::Calls, Effect::Delay(3_000), 100))];
+        page.pass(1);
+        page.cluster.defects.clear();
+        page.pass(12);
+    }
+    page.gateways[0].out_of_service.clear();
+    page.pass(2);
+    assert!(page.gateways[0].status().problem(Key::Unstable(2)).is_some());
+}
