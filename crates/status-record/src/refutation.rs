@@ -209,7 +209,12 @@ impl Witness {
     fn has_lately_missed(&self, nodes: &[String]) -> Vec<Range<u64>> {
         let topics = Kind::ABSENCES.map(|kind| (kind, nodes.to_vec()));
         let absences = topics.iter().flat_map(|topic| self.times_of(topic));
-        absences.map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
+        let with_its_minute = |time: Range<u64>| {
+            // A refutation that begins in the future would end an open incident now.
+            let end = time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
+            time.start..if end > self.heard_at { OPEN } else { end }
+        };
+        absences.map(with_its_minute).collect()
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has

@@ -49,7 +49,9 @@ impl Monitor {
         let is_on_record = |key| self.tracks.is_recorded(key) || self.tracks.left_open.contains(&key);
         let is_left_out_on_record = [Key::Lagging(node), Key::CutOff(node)].into_iter().any(is_on_record);
         let mut undecided = undecided(tracks.keyed(node));
-        if self.tracks.experience.once_blamed.contains(&node) {
+        // The record has no problems of a node for as long as it has its maintenance.
+        let is_out_on_record = self.tracks.on_record(node).is_out_of_service;
+        if (is_out_on_record && !is_out) || self.tracks.experience.once_blamed.contains(&node) {
             undecided.extend([Key::FailingCalls(node), Key::Unstable(node)]);
         }
 
@@ -96,8 +98,7 @@ impl Monitor {
                 && is_sound
                 && !tracks.cut_off.is_found()
                 && !is_left_out_on_record
-                // The record has no problems of a node for as long as it has its maintenance.
-                && !self.tracks.on_record(node).is_out_of_service
+                && !is_out_on_record
                 && !diagnosis.seems_frozen(node)
                 && !may_fail_calls
                 && !has_yet_to_catch_up

@@ -298,6 +298,10 @@ fn a_gateway_does_not_refute_that_a_node_is_unstable_within_a_minute_of_missing_
     let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 236)]);
     let rebooted = gateway(&[(Watched, 1, 130), (Down, 100, 104), (Watched, 144, NOW), (Down, 172, 176)]);
     assert!(facts(&[&watchful, &rebooted]).contains(&(Unstable, 172, 236)));
+
+    let watchful = gateway(&[(Watched, 1, NOW), (Unstable, NOW - 90, NOW)]);
+    let all = history(&[&watchful, &gateway(&[(Watched, 1, NOW), (Down, NOW - 18, NOW - 14)])]);
+    assert!(all.open().any(|one| one.kind == Unstable));
 }
 
 #[test]
