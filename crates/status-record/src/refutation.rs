@@ -83,7 +83,13 @@ fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans 
     // Only a gateway that reaches a node records that another one does not.
     let with_sight: Spans =
         witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
-    let all: Spans = witnesses.iter().flat_map(|witness| witness.refutes(topic, claim, &with_sight)).collect();
+    let really_down = (topic.0 == Kind::Unstable).then(|| unrefuted_times(&(Kind::Down, topic.1.clone()), witnesses));
+    let of_witness = |witness: &Witness| {
+        let in_doubt =
+            really_down.iter().flat_map(|down| witness.may_have_miscounted(&topic.1, claim.counted_from, down));
+        witness.refutes(topic, claim, &with_sight).without(&in_doubt.collect())
+    };
+    let all: Spans = witnesses.iter().flat_map(of_witness).collect();
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
     all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
@@ -142,7 +148,8 @@ impl Witness {
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // Its gateway has not heard the node itself say so.
             Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
-            Kind::Unstable => &[],
+            // One that has seen the node go down has counted that too, unless it `may_have_miscounted`.
+            Kind::Unstable => &[Kind::Unreachable],
             // The nodes themselves say so, or only the gateway that people use sees it.
             _ => return Spans::default(),
         };
@@ -154,9 +161,6 @@ impl Witness {
         let mut silent: Vec<_> = seen.chain(self.unaware_of(nodes, counted_from)).collect();
         if kind.is_of_node() {
             silent.extend(self.knows_nothing_of(nodes));
-        }
-        if *kind == Kind::Unstable {
-            silent.extend(self.has_lately_missed(nodes));
         }
         if *kind == Kind::FailingCalls {
             silent.extend(self.unreported.iter().filter(|one| one.subject == nodes).map(Incident::span));
@@ -204,17 +208,20 @@ impl Witness {
         outdated.chain(only_here.map(Incident::span)).chain(astray).collect()
     }
 
-    /// Returns when it has missed these nodes, or had within the minute for which a relapse counts. It cannot vouch for them then,
-    /// because it may not have seen every relapse.
-    fn has_lately_missed(&self, nodes: &[String]) -> Vec<Range<u64>> {
-        let topics = Kind::ABSENCES.map(|kind| (kind, nodes.to_vec()));
-        let absences = topics.iter().flat_map(|topic| self.times_of(topic));
+    /// Returns when it cannot vouch for a node that has relapsed, by another gateway, since `counted_from`. It has seen the node down
+    /// within the last minute, and may have overlooked a relapse: in a pause, or by missing the node while it was not `really_down`.
+    fn may_have_miscounted(&self, nodes: &[String], counted_from: u64, really_down: &Spans) -> Vec<Range<u64>> {
+        let is_in_doubt = |time: &Range<u64>| {
+            let has_paused = self.pauses().any(|pause| pause.end > counted_from && pause.start < time.end);
+            let so_far = Spans::from_iter(std::iter::once(time.start..time.end.min(self.heard_at)));
+            has_paused || so_far.without(really_down).total_ms() >= QUICK_RESTART_MS
+        };
         let with_its_minute = |time: Range<u64>| {
             // A refutation that begins in the future would end an open incident now.
             let end = time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
             time.start..if end > self.heard_at { OPEN } else { end }
         };
-        absences.map(with_its_minute).collect()
+        self.times_of(&(Kind::Down, nodes.to_vec())).filter(is_in_doubt).map(with_its_minute).collect()
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has

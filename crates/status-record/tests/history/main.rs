@@ -294,14 +294,25 @@ fn a_node_stays_unstable_for_its_failed_calls_over_a_restart_of_their_gateway() 
 
 /// Regression test: a gateway that had slept through one of three crashes overruled the one that had seen all.
 #[test]
-fn a_gateway_does_not_refute_that_a_node_is_unstable_within_a_minute_of_missing_it() {
+fn a_gateway_that_has_paused_does_not_refute_that_a_node_is_unstable_within_a_minute_of_missing_it() {
     let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 236)]);
     let rebooted = gateway(&[(Watched, 1, 130), (Down, 100, 104), (Watched, 144, NOW), (Down, 172, 176)]);
     assert!(facts(&[&watchful, &rebooted]).contains(&(Unstable, 172, 236)));
 
     let watchful = gateway(&[(Watched, 1, NOW), (Unstable, NOW - 90, NOW)]);
-    let all = history(&[&watchful, &gateway(&[(Watched, 1, NOW), (Down, NOW - 18, NOW - 14)])]);
+    let all = history(&[
+        &watchful,
+        &gateway(&[(Watched, 1, NOW - 60), (Watched, NOW - 45, NOW), (Down, NOW - 18, NOW - 14)]),
+    ]);
     assert!(all.open().any(|one| one.kind == Unstable));
+}
+
+/// Regression test: with a backend that gives no reports, a gateway without a route takes the node for dead.
+#[test]
+fn a_gateway_that_misses_a_node_while_another_reaches_it_does_not_refute_that_it_is_unstable() {
+    let watchful =
+        gateway(&[(Watched, 1, NOW), (Down, 100, 104), (Down, 120, 124), (Down, 140, 144), (Unstable, 100, 204)]);
+    assert!(facts(&[&watchful, &gateway(&[(Watched, 1, NOW), (Down, 90, 300)])]).contains(&(Unstable, 100, 204)));
 }
 
 #[test]
