@@ -82,8 +82,12 @@ mod tests {
             "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,,false,false,false,false"
         );
         let headings = written.lines().next().unwrap_or_default().replace('"', "");
-        assert!(headings.starts_with("began,ended,") && headings.ends_with(",time_uncertain"), "{headings}");
-        assert_eq!(headings.split(',').position(|heading| heading == "may_have_begun_earlier"), Some(16));
+        assert_eq!(
+            headings,
+            "began,ended,duration_s,outage_s,kind,nodes,cause,requests_moved,calls_failed,longest_wait_ms,ended_by,note,\
+             began_zone,ended_zone,booking_attempts_failed,reason,\
+             may_have_begun_earlier,may_have_ended_later,more_attempts_may_have_failed,time_uncertain"
+        );
     }
 
     #[test]
