@@ -2,6 +2,7 @@
 //!
 //! A gateway refutes an entry by not having it, but only for the times in which it would have found the problem.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -14,6 +15,8 @@ const SHORTEST_REFUTATION_MS: u64 = 2_000;
 const DRIFTS_BY_ONE_IN: u64 = 1_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
+/// A gateway that has wrongly missed a node for this long may have overlooked a relapse.
+const RELAPSE_HIDES_IN_MS: u64 = 6_000;
 const RELAPSE_COUNTS_FOR_MS: u64 = monitor::STABLE_AFTER.as_millis() as u64;
 
 /// Returns when a gateway has recorded a topic, and no other knows better.
@@ -23,15 +26,17 @@ pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
     let mut of_present_runs = BTreeMap::new();
+    let really_down = LazyCell::new(|| unrefuted_times(&(Kind::Down, topic.1.clone()), witnesses));
+    let refuted_in = |claim| refutations(topic, claim, witnesses, (topic.0 == Kind::Unstable).then(|| &*really_down));
     for witness in witnesses {
         for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
             if has_met_travellers(account, witnesses) {
                 seen.push(account.span());
             } else if account.is_time_uncertain {
                 let claim = Claim { is_lasting: true, ..Claim::of(account) };
-                let is_refuted = witness.possible_time_of(account).is_some_and(|time| {
-                    of_present_runs.entry(claim).or_insert_with(|| refutations(topic, claim, witnesses)).covers(time)
-                });
+                let is_refuted = witness
+                    .possible_time_of(account)
+                    .is_some_and(|time| of_present_runs.entry(claim).or_insert_with(|| refuted_in(claim)).covers(time));
                 seen.extend((!is_refuted).then(|| account.span()));
             } else if account.kind != Kind::FailingBookings {
                 // No check shows failing bookings, so they have only the times of their lockouts.
@@ -40,7 +45,7 @@ pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
         }
     }
 
-    let rest_of = |(claim, spans)| Spans::from_iter(spans).without(&refutations(topic, claim, witnesses));
+    let rest_of = |(claim, spans)| Spans::from_iter(spans).without(&refuted_in(claim));
     let rest: Vec<Range<u64>> = groups.into_iter().flat_map(rest_of).collect();
 
     let recorded: Spans = witnesses.iter().flat_map(|witness| witness.times_of(topic)).collect();
@@ -78,12 +83,12 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
     }
 }
 
-/// Returns when any gateway knows better than one that has recorded `topic`.
-fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
+/// Returns when any gateway knows better than one that has recorded `topic`. For an instability, that depends on when its node was
+/// `really_down`.
+fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], really_down: Option<&Spans>) -> Spans {
     // Only a gateway that reaches a node records that another one does not.
     let with_sight: Spans =
         witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
-    let really_down = (topic.0 == Kind::Unstable).then(|| unrefuted_times(&(Kind::Down, topic.1.clone()), witnesses));
     let of_witness = |witness: &Witness| {
         let in_doubt =
             really_down.iter().flat_map(|down| witness.may_have_miscounted(&topic.1, claim.counted_from, down));
@@ -214,7 +219,7 @@ impl Witness {
         let is_in_doubt = |time: &Range<u64>| {
             let has_paused = self.pauses().any(|pause| pause.end > counted_from && pause.start < time.end);
             let so_far = Spans::from_iter(std::iter::once(time.start..time.end.min(self.heard_at)));
-            has_paused || so_far.without(really_down).total_ms() >= QUICK_RESTART_MS
+            has_paused || so_far.without(really_down).total_ms() >= RELAPSE_HIDES_IN_MS
         };
         let with_its_minute = |time: Range<u64>| {
             // A refutation that begins in the future would end an open incident now.
