@@ -36,12 +36,22 @@ pub(super) struct Calls<'a> {
     started_at: Timestamp,
     timeout: Option<Duration>,
     intercepted: Vec<NodeId>,
+    /// The other nodes that have answered with 401.
+    unauthorized: Vec<NodeId>,
     may_have_applied: bool,
 }
 
 impl<'a> Calls<'a> {
     pub fn new(client: &'a Client, caller: &'a Caller, timeout: Option<Duration>) -> Self {
-        Self { client, caller, started_at: client.now(), timeout, intercepted: Vec::new(), may_have_applied: false }
+        Self {
+            client,
+            caller,
+            started_at: client.now(),
+            timeout,
+            intercepted: Vec::new(),
+            unauthorized: Vec::new(),
+            may_have_applied: false,
+        }
     }
 
     /// Sends `request` until it gets through to a node, if possible to another than the `doubted` one. If no node is left to
@@ -51,15 +61,42 @@ impl<'a> Calls<'a> {
             let mut request = CallRequest { timeout: self.time_left(), ..request.clone() };
             request.avoid.extend(self.intercepted.iter().copied().chain(doubted));
             let mut response = self.send_once(request.clone()).await?;
-            let Some(node) = self.intercepted_node(&request, &response).await else { return Ok(response) };
+            let Some(node) = self.intercepted_node(&request, &response).await else {
+                let is_new_refusal = |node: &NodeId| response.status == 401 && !self.unauthorized.contains(node);
+                self.unauthorized.extend(response.node_id().filter(is_new_refusal));
+                return Ok(response);
+            };
 
-            let nodes_to_try = self.client.0.driver.read(|core, _| core.len()).min(MAX_NODES_TRIED);
-            if request.avoid.contains(&node) || request.avoid.len() + 1 >= nodes_to_try {
+            if request.avoid.contains(&node) || request.avoid.len() + 1 >= self.nodes_to_try() {
                 (response.status, response.call.is_intercepted) = (403, true);
                 return Ok(response);
             }
             self.intercepted.push(node);
         }
+    }
+
+    /// Sends `request` to the nodes that have not answered with 401, until one gives another `response`.
+    pub async fn send_to_remaining_nodes(
+        &mut self,
+        request: &CallRequest,
+        mut response: Response,
+    ) -> Result<Response, Error> {
+        while response.status == 401 && self.unauthorized.len() + self.intercepted.len() < self.nodes_to_try() {
+            let refusals = self.unauthorized.len();
+            let mut request = request.clone();
+            request.avoid.extend(&self.unauthorized);
+            response = self.send(&request, None).await?;
+
+            // It has come back to one of them, because no other can be used.
+            if self.unauthorized.len() == refusals {
+                break;
+            }
+        }
+        Ok(response)
+    }
+
+    fn nodes_to_try(&self) -> usize {
+        self.client.0.driver.read(|core, _| core.len()).min(MAX_NODES_TRIED)
     }
 
     async fn send_once(&mut self, request: CallRequest) -> Result<Response, Error> {

@@ -37,7 +37,7 @@ pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Cal
     if may_be_confused && !has_contract_code(&response) {
         match has_session_ended(client, &mut calls, &request, caller, &response).await {
             Some(true) => response.status = 401,
-            Some(false) => response.status = 403,
+            Some(false) => response = refused_in_valid_session(&mut calls, &request, response).await?,
             None => {}
         }
     }
@@ -86,6 +86,23 @@ async fn send_confirmed(client: &Client, calls: &mut Calls<'_>, request: &CallRe
     // If no other node can be asked, the word of the first one stands.
     first.call.may_have_applied = second.call.may_have_applied;
     Ok(first)
+}
+
+/// Returns the response to a request whose `refusal` was not about the session. A 401 may then stand for any error of its node, so
+/// a write with a key goes on to the others, as after a 500.
+async fn refused_in_valid_session(
+    calls: &mut Calls<'_>,
+    request: &CallRequest,
+    refusal: Response,
+) -> Result<Response, Error> {
+    let mut response = refusal;
+    if request.idempotency_key.is_some() {
+        response = calls.send_to_remaining_nodes(request, response).await?;
+    }
+    if response.status == 401 && !has_contract_code(&response) {
+        response.status = 403;
+    }
+    Ok(response)
 }
 
 /// Returns whether another node has to confirm a 401, or a refusal that may come from what stands in front of this node

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use failover_client::failover::NodeUrl;
-use failover_client::http::Request;
+use failover_client::http::{Request, TransportError};
 use failover_client::{ApiError, Identity, RequestBuilder};
 
 use crate::scripted::{Reaction, Script, base, healthy, json};
@@ -73,6 +73,58 @@ fn a_403_without_a_reason_ends_the_session_if_even_the_users_own_list_is_refused
     let mut stage = signed_in(|_| json(403, r#"{"error":"forbidden","message":"Administrators only."}"#));
     assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Refused { status: 403, .. })));
     assert_eq!(stage.requests().len(), 1, "the node itself has given a reason");
+}
+
+/// Starts so many nodes that serve a signed-in user's reads. All but the `working` one answer writes with a 401 that has no reason.
+fn refusing_writes(size: usize, working: Option<usize>) -> Stage {
+    let script = |node| {
+        let takes_writes = working == Some(node);
+        healthy(
+            move |request| {
+                if takes_writes || request.method() == "GET" { json(200, "[]") } else { json(401, FORBIDDEN) }
+            },
+        )
+    };
+    let stage = Stage::with_scripts(size, (0..size).map(|node| (node, script(node))));
+    stage.api.set_identity(Some(Identity { user_id: "ana".into(), role: "USER".into(), token: Some("t".into()) }));
+    stage
+}
+
+fn writes(stage: &Stage) -> usize {
+    stage.requests().iter().filter(|request| request.method() == "POST").count()
+}
+
+/// Regression test: the second refusal was final, although the session was valid and the third node took bookings.
+#[test]
+fn a_write_with_a_key_that_gets_401_in_a_valid_session_goes_on_to_the_node_that_takes_it() {
+    for (size, working) in [(3, 1), (3, 2), (5, 3), (5, 4)] {
+        let mut stage = refusing_writes(size, Some(working));
+        let booking = stage.api.post("/reservations/").json(&1).idempotency_key("k");
+        assert_eq!(stage.run(submit(booking)), Ok(()), "node {working} of {size}");
+    }
+}
+
+#[test]
+fn a_write_that_gets_401_everywhere_in_a_valid_session_is_refused_after_five_nodes_or_two_without_a_key() {
+    for (size, key, expected) in [(3, Some("k"), 3), (9, Some("k"), 5), (9, None, 2)] {
+        let mut stage = refusing_writes(size, None);
+        let booking = stage.api.post("/reservations/").json(&1);
+        let booking = if let Some(key) = key { booking.idempotency_key(key) } else { booking };
+        let refused = stage.run(submit(booking));
+        assert!(matches!(refused, Err(ApiError::Refused { status: 403, .. })), "{refused:?}");
+        assert_eq!(writes(&stage), expected);
+    }
+}
+
+#[test]
+fn a_write_that_gets_401_in_a_valid_session_is_refused_if_the_only_other_node_is_down() {
+    let mut stage = refusing_writes(3, None);
+    stage.script(2, Rc::new(|_| Reaction::Fail { after_ms: 1, error: TransportError::Network }));
+    stage.run(stage.api.perform_health_check());
+    let booking = stage.api.post("/reservations/").json(&1).idempotency_key("k");
+    let refused = stage.run(submit(booking));
+    assert!(matches!(refused, Err(ApiError::Refused { status: 403, .. })), "{refused:?}");
+    assert!(writes(&stage) <= 4, "{}", writes(&stage));
 }
 
 /// Regression test: a firewall that banned an administrator's address also signed them out.
