@@ -8,7 +8,6 @@ use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
 use crate::peers::Peers;
 use crate::policy::{ELECTS_WITHIN, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
-use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::track::Finding;
 use crate::unlisted::Unlisted;
@@ -312,15 +311,6 @@ impl<'a> Diagnosis<'a> {
     /// its health.
     pub fn withholds_report(&self, node: usize) -> bool {
         self.peers.claims[node].quorum.is_some() && self.nodes[node].was_unserved()
-    }
-
-    /// Returns how often requests to a node have begun to fail. If they have at every node, a page's own connection may be at fault.
-    pub fn errors(&self, node: usize) -> Relapses {
-        let is_of_gateway = self.nodes[node].facts().is_some_and(|facts| facts.is_of_gateway);
-        if self.nodes[node].are_errors_shared() && !is_of_gateway {
-            return Relapses::NONE;
-        }
-        self.nodes[node].errors
     }
 
     /// A page's own connection may be slow, or one of its gateways. So it goes by their verdict, if there are any, and otherwise

@@ -66,10 +66,6 @@ pub struct Evidence {
     has_erred: bool,
     /// When these requests began to fail, and how many have.
     failed: Option<(Timestamp, u32)>,
-    /// How often they have stalled, or begun to fail while it answered. Each time may be too short for a problem.
-    pub errors: Relapses,
-    /// Since the last of these, there was a time at which every node had some.
-    are_errors_shared: bool,
 }
 
 impl Evidence {
@@ -100,7 +96,9 @@ impl Evidence {
 
     /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without
     /// CORS headers, that error looks like silence, except that it comes at once.
-    pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) {
+    ///
+    /// Returns whether the node has stalled, or begun to fail while it answered, which may be too short for a problem.
+    pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) -> bool {
         let reply = if self.was_foreign { Reply::Silent } else { self.without_copy(reply) };
         let offers_reports = any_has_served && self.facts.is_some_and(|facts| facts.quorum.is_some());
         let is_failure = match reply {
@@ -116,12 +114,6 @@ impl Evidence {
             None
         };
         let is_error = begins_to_fail || self.is_stall(took) || lone_failure == Some(CheckFailure::Interruption);
-        if is_error && self.is_planned() {
-            self.errors.prolong_if_recurring(now);
-        } else if is_error {
-            self.errors.begin(now, now);
-            self.are_errors_shared = false;
-        }
         if is_failure {
             self.failed.get_or_insert((now, 0)).1 += 1;
         } else {
@@ -156,6 +148,7 @@ impl Evidence {
         self.has_ever_served |= self.served.is_some();
         // A report that was late may describe the moment at which it was asked for.
         self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
+        is_error
     }
 
     /// The copy of a report says nothing, so only the health check counts.
@@ -179,18 +172,15 @@ impl Evidence {
         was_quick && took >= SILENT_FOR && !self.on_record.is_watched
     }
 
-    /// Discards what was learned before a gap, except how often it has failed, its process, and that something else answers in its place.
+    /// Discards what was learned before a gap, except how often it has dropped out, its process, and that something else answers in its place.
     pub fn interrupt(&mut self, now: Timestamp) {
-        let Self { facts, has_ever_served, is_impersonated, was_foreign, dropouts, errors, are_errors_shared, .. } =
-            *self;
+        let Self { facts, has_ever_served, is_impersonated, was_foreign, dropouts, .. } = *self;
         *self = Self {
             facts,
             has_ever_served,
             is_impersonated,
             was_foreign,
             dropouts: dropouts.interrupted(),
-            errors,
-            are_errors_shared,
             process: self.process,
             valid_from: now,
             contact_since: now,
@@ -198,21 +188,13 @@ impl Evidence {
         };
     }
 
-    pub fn forget_relapses(&mut self) {
-        self.dropouts.relapses = Relapses::NONE;
-        self.errors = Relapses::NONE;
-    }
-
     /// Decides whether the node answers. A page waits long before it rules out its own connection, unless the node
     /// is down `on_record` too.
     pub fn review_contact(&mut self, on_record: OnRecord, now: Timestamp) {
         self.on_record = on_record;
         self.dropouts.relapses.review(now);
-        self.errors.review(now);
         self.lone_failures.review(now);
-        // A gateway asks more often, so what only a page loses was lost on its own way. An older backend is asked only for its health.
-        if self.reports_to_gateway() && self.report.is_some() {
-            self.errors = Relapses::NONE;
+        if self.is_vouched_for_by_gateway() {
             self.lone_failures.excuse();
         }
 
@@ -330,6 +312,12 @@ impl Evidence {
         self.on_record.present_at.is_some() && !self.on_record.is_unreported
     }
 
+    /// Returns whether the requests that this page has lost were lost on its own way, because a gateway asks more often. That asks an
+    /// older backend only for its health.
+    pub fn is_vouched_for_by_gateway(&self) -> bool {
+        self.reports_to_gateway() && self.report.is_some()
+    }
+
     /// Returns since when a node that tells its majority has given no report, if that has lasted, as behind a firewall that forbids
     /// that request. The observer would not notice if it failed all calls.
     pub fn unreported_since(&self, now: Timestamp) -> Option<Timestamp> {
@@ -401,7 +389,6 @@ impl Evidence {
         self.dropouts.share();
     }
 
-    /// Records that its peers have missed it, so it has not merely dropped out.
     pub fn forget_dropouts(&mut self) {
         self.dropouts.relapses = Relapses::NONE;
     }

@@ -20,9 +20,10 @@
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
 //! | `problem` | which problems there are |
-//! | `track`, `tracks` | when a finding becomes a problem, and when that ends |
+//! | `track`, `tracks`, `node_tracks` | when a finding becomes a problem, and when that ends |
 //! | `confirmation` | when a problem is recorded and alerted |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
+//! | `instability` | when that makes a node unstable, and what forgives it |
 //! | `charge` | what a gateway holds against a node beyond the end of its run |
 //! | `status` | what is known of the cluster and of each node |
 //! | `margin` | what can be spared |
@@ -50,12 +51,14 @@ mod confirmation;
 mod diagnosis;
 mod evidence;
 mod identity;
+mod instability;
 mod leadership;
 mod logs;
 mod lookout;
 mod machine;
 mod margin;
 mod network;
+mod node_tracks;
 mod notifier;
 mod observation;
 mod pace;

@@ -13,6 +13,7 @@ use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::logs::Logs;
 use crate::lookout::Lookout;
+use crate::node_tracks::NodeTracks;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
     BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
@@ -22,7 +23,7 @@ use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::stop::{Judgement, Stop};
 use crate::track::{Finding, Track};
-use crate::tracks::{NodeTracks, Tracks};
+use crate::tracks::Tracks;
 use crate::{
     Bookings, Contact, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Recorded, ReliedOn,
     Reply, Sight, Status, UnservedVisitors,
@@ -134,10 +135,8 @@ impl Monitor {
                 }
             }
             Observation::Drill(node) => {
-                let known = self.evidence.get_mut(node).zip(self.tracks.nodes.get_mut(node));
-                if let Some((evidence, tracks)) = known.filter(|(_, tracks)| tracks.unstable.recorded().is_none()) {
-                    evidence.forget_relapses();
-                    tracks.forget_relapses();
+                if self.tracks.nodes.get(node).is_some_and(|tracks| tracks.unstable.recorded().is_none()) {
+                    self.forget_relapses(node);
                 }
             }
             Observation::Asked { node, took, mut reply } => {
@@ -146,8 +145,10 @@ impl Monitor {
                     report.uptime.take_if(|_| report.author.is_some_and(|author| author != node));
                 }
                 let any_has_served = self.evidence.iter().any(Evidence::has_ever_served);
-                if let Some(evidence) = self.evidence.get_mut(node) {
-                    evidence.hear(reply, took, any_has_served, now);
+                let Some(evidence) = self.evidence.get_mut(node) else { return };
+                let is_error = evidence.hear(reply, took, any_has_served, now);
+                if is_error {
+                    self.tracks.nodes[node].note_error(evidence, now);
                 }
             }
         }
@@ -163,21 +164,22 @@ impl Monitor {
     /// Forgets what has come and gone, which may have been the observer's own connection. That does not explain a node which was
     /// unstable beside a steady one.
     fn forget_own_relapses(&mut self) {
-        let Tracks { nodes, links, stopped, failing_bookings, unlisted_down, .. } = &mut self.tracks;
-        let relapses =
-            nodes.iter().zip(&self.evidence).map(|(tracks, node)| tracks.relapses().or_more_frequent(node.errors));
-        // The loss of the connection may have counted once.
-        let is_any_steady = relapses.map(Relapses::occurrences).any(|count| count <= 1);
-
-        for (tracks, evidence) in nodes.iter_mut().zip(&mut self.evidence) {
-            if !is_any_steady || tracks.unstable.recorded().is_none() {
-                evidence.forget_relapses();
-                tracks.forget_relapses();
+        let is_any_steady = self.tracks.is_any_node_steady();
+        for node in 0..self.evidence.len() {
+            if !is_any_steady || self.tracks.nodes[node].unstable.recorded().is_none() {
+                self.forget_relapses(node);
             }
         }
+
+        let Tracks { links, stopped, failing_bookings, unlisted_down, .. } = &mut self.tracks;
         for track in links.values_mut().chain([stopped, failing_bookings, unlisted_down]) {
             track.relapses = Relapses::NONE;
         }
+    }
+
+    fn forget_relapses(&mut self, node: usize) {
+        self.evidence[node].forget_dropouts();
+        self.tracks.nodes[node].forget_relapses();
     }
 
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
@@ -187,9 +189,7 @@ impl Monitor {
         for (node, is_reached) in reached.into_iter().enumerate() {
             self.evidence[node].review_peers(missed[node]);
             self.evidence[node].review_contact(self.tracks.on_record(node), now);
-            if self.tracks.nodes[node].is_briefly_gone(&self.evidence[node]) {
-                self.evidence[node].errors.prolong_if_recurring(now);
-            }
+            // A node that its peers have missed has not merely dropped out.
             if is_reached == Some(false) {
                 self.evidence[node].forget_dropouts();
             }
@@ -199,14 +199,6 @@ impl Monitor {
         let is_any_lost = self.evidence.iter().any(|node| node.contact() == Contact::Lost);
         if is_any_lost && self.evidence.iter().all(Evidence::has_dropped_out) {
             self.evidence.iter_mut().for_each(Evidence::share_dropout);
-        }
-
-        // A node that has been lost all along is no contrast to the others, and the errors of one in maintenance are not counted.
-        let has_errors = |node: &Evidence| node.errors.occurrences() > 0;
-        let is_any_spared =
-            self.evidence.iter().any(|node| !has_errors(node) && node.contact() != Contact::Lost && !node.is_planned());
-        if !is_any_spared && self.evidence.iter().filter(|node| has_errors(node)).count() > 1 {
-            self.evidence.iter_mut().for_each(Evidence::share_errors);
         }
     }
 
@@ -221,10 +213,7 @@ impl Monitor {
         }
 
         let is_way_at_fault = self.stop(&diagnosis).is_way_at_fault();
-        for (node, log) in logs.into_iter().enumerate() {
-            self.tracks.update_absence(node, &diagnosis, is_way_at_fault, now);
-            self.tracks.update_node(node, &diagnosis, log, is_opening, now);
-        }
+        self.tracks.update_nodes(&diagnosis, logs, is_way_at_fault, is_opening, now);
         self.maintenances.review(&self.evidence, now);
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
@@ -463,7 +452,6 @@ impl Monitor {
         let doubts_stranger = |report: &PeerReport| report.strangers.iter().any(|member| member.is_up != Some(true));
         let has_symptom = |node: &Evidence| {
             node.has_failed_request()
-                || node.errors.occurrences() > 0
                 || node.has_failed_check_alone()
                 // Asking more often would only keep a limiter busy.
                 || (node.contact() == Contact::Irregular && !node.is_hidden_by_limiter())
@@ -472,7 +460,8 @@ impl Monitor {
         };
         let are_bookings_in_doubt = bookings == Bookings::Unknown && diagnosis.reports_quorum();
         let are_all_checked = self.evidence.iter().all(|node| node.contact() != Contact::Unchecked);
-        if (are_bookings_in_doubt && are_all_checked) || self.evidence.iter().any(has_symptom) {
+        let has_errors = self.tracks.nodes.iter().any(NodeTracks::has_errors);
+        if (are_bookings_in_doubt && are_all_checked) || has_errors || self.evidence.iter().any(has_symptom) {
             return Pace::Troubled;
         }
 

@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
-use crate::evidence::Evidence;
+use crate::node_tracks::NodeTracks;
 use crate::observation::OnRecord;
-use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, RECURS_FROM, SAME_ROUND, TESTS_ITSELF_WITHIN};
-use crate::relapses::Relapses;
+use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, SAME_ROUND, TESTS_ITSELF_WITHIN};
 use crate::track::{Finding, Source, Track};
 use crate::{Contact, Experience, Failing, Failures, Fault, Key, Recorded, Subject};
 
@@ -64,7 +63,7 @@ impl Tracks {
     }
 
     /// Follows whether a node is down or unreachable. See [`crate::stop::Judgement::is_way_at_fault`].
-    pub fn update_absence(&mut self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool, now: Timestamp) {
+    fn update_absence(&mut self, node: usize, diagnosis: &Diagnosis<'_>, is_way_at_fault: bool, now: Timestamp) {
         let evidence = &diagnosis.evidence()[node];
         if evidence.is_planned() && !diagnosis.keeps_bookings_out(node) {
             return self.nodes[node].absent.excuse(now);
@@ -82,15 +81,30 @@ impl Tracks {
         track.backdate(evidence.fell_silent(now));
     }
 
-    /// Follows the other problems of a node.
-    pub fn update_node(
+    /// Follows the problems of all nodes, each with the finding about its log.
+    pub fn update_nodes(
         &mut self,
-        node: usize,
         diagnosis: &Diagnosis<'_>,
-        log: Finding,
+        logs: Vec<Finding>,
+        is_way_at_fault: bool,
         is_opening: bool,
         now: Timestamp,
     ) {
+        for (node, log) in logs.into_iter().enumerate() {
+            self.update_absence(node, diagnosis, is_way_at_fault, now);
+            self.update_node(node, diagnosis, log, is_opening, now);
+        }
+        self.update_instability(diagnosis.evidence(), now);
+
+        for (tracks, evidence) in self.nodes.iter_mut().zip(diagnosis.evidence()) {
+            if evidence.maintenance() == Some(Maintenance::OutOfService) {
+                tracks.postpone(now);
+            }
+        }
+    }
+
+    /// Follows the problems of a node that runs.
+    fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, is_opening: bool, now: Timestamp) {
         // What is found once the first requests have ended may have been there before the observer.
         let evidence = &diagnosis.evidence()[node];
         let is_asked = self.nodes.len() <= MOST_ASKED || evidence.facts().is_some_and(|facts| facts.is_of_gateway);
@@ -106,7 +120,6 @@ impl Tracks {
         let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains_key(&Key::Slow(node)));
         let slowness =
             self.slow_reads(node, diagnosis).unwrap_or_else(|| diagnosis.slowness(node, is_slow_at_gateways));
-        let recurs_at_gateways_since = self.experience.unstable_nodes.get(&node).copied();
         let (source, failing_calls) = self.failing_calls(node, diagnosis);
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
@@ -142,22 +155,6 @@ impl Tracks {
         // What was wrong with a process has ended with it.
         if evidence.is_refused() && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
-        }
-
-        tracks.review_relapses(evidence, now);
-        let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
-        let occurrences = relapses.occurrences().max(if recurs_at_gateways_since.is_some() { RECURS_FROM } else { 0 });
-        let instability = match Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences }) {
-            // A blame takes its place, and gets into the record a moment later.
-            Finding::Absent if tracks.unstable.is_found() && tracks.failing_calls.is_unconfirmed() => Finding::Unknown,
-            finding => finding,
-        };
-        tracks.unstable.update(Key::Unstable(node), instability, now);
-        tracks.unstable.backdate(relapses.recurs_since());
-        tracks.unstable.backdate(recurs_at_gateways_since);
-
-        if evidence.maintenance() == Some(Maintenance::OutOfService) {
-            tracks.postpone(now);
         }
     }
 
@@ -386,99 +383,4 @@ impl Tracks {
 
 fn is_among<'a>(key: Key, tracks: impl IntoIterator<Item = (Key, &'a Track)>) -> bool {
     tracks.into_iter().any(|(known, track)| known == key && track.is_found())
-}
-
-#[derive(Clone, Debug, Default)]
-pub struct NodeTracks {
-    pub absent: Track,
-    pub cut_off: Track,
-    pub failing_calls: Track,
-    pub lagging: Track,
-    pub unstable: Track,
-    pub slow: Track,
-    pub misconfigured: Track,
-    /// The node was in maintenance at the last review.
-    is_planned: bool,
-}
-
-impl NodeTracks {
-    pub fn is_unreachable(&self) -> bool {
-        self.absent.problem().is_some_and(|problem| problem.fault.is_unreachable())
-    }
-
-    /// Returns the relapses of the most frequent of its problems.
-    pub fn relapses(&self) -> Relapses {
-        let Self { absent, cut_off, failing_calls, lagging, slow, misconfigured, unstable: _, is_planned: _ } = self;
-        let all = [absent, cut_off, failing_calls, lagging, slow, misconfigured].map(|track| track.relapses);
-        all.into_iter().fold(Relapses::NONE, Relapses::or_more_frequent)
-    }
-
-    pub fn forget_relapses(&mut self) {
-        self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
-    }
-
-    /// Applies what holds for all problems of the node together.
-    fn review_relapses(&mut self, evidence: &Evidence, now: Timestamp) {
-        // A maintenance may repair it, and so may a restart in one. A node that was unstable has to show that.
-        let was_planned = std::mem::replace(&mut self.is_planned, evidence.is_planned());
-        let may_be_repaired = self.is_planned && (!was_planned || evidence.contact() == Contact::Lost);
-        if may_be_repaired && !self.unstable.may_be_recorded() {
-            self.forget_relapses();
-        }
-
-        if self.is_briefly_gone(evidence) {
-            let Self { absent, cut_off, failing_calls, lagging, slow, .. } = self;
-            let hidden =
-                [cut_off, failing_calls, lagging, slow].into_iter().chain(evidence.is_planned().then_some(absent));
-            hidden.for_each(|track| track.relapses.prolong_if_recurring(now));
-        }
-    }
-
-    /// Returns whether the node is gone, so that it shows none of its problems and is not well either. An outage that lasts is a
-    /// problem of its own, after which the count begins anew.
-    pub fn is_briefly_gone(&self, evidence: &Evidence) -> bool {
-        evidence.contact() == Contact::Lost && (evidence.is_planned() || self.absent.relapses.occurrences() > 0)
-    }
-
-    /// Lets the problems that outlast a maintenance begin at its end.
-    fn postpone(&mut self, now: Timestamp) {
-        let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _, is_planned: _ } = self;
-        for track in [cut_off, failing_calls, lagging, unstable, slow] {
-            track.finish_clearing();
-            track.postpone(now);
-        }
-    }
-
-    pub fn all_mut(&mut self) -> [&mut Track; 7] {
-        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, is_planned: _ } = self;
-        [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
-    }
-
-    fn explains_failed_tests(&self) -> bool {
-        self.cut_off.is_found() || matches!(self.absent.recorded(), Some(Fault::Down(_)))
-    }
-
-    pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {
-        // A track that is added must not be forgotten here.
-        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, is_planned: _ } = self;
-        [
-            (Key::Absent(node), absent),
-            (Key::CutOff(node), cut_off),
-            (Key::FailingCalls(node), failing_calls),
-            (Key::Lagging(node), lagging),
-            (Key::Unstable(node), unstable),
-            (Key::Slow(node), slow),
-            (Key::Misconfigured(node), misconfigured),
-        ]
-    }
-
-    pub fn serves(&self) -> bool {
-        self.failing_calls.problem().is_none()
-    }
-
-    /// Returns whether it serves the observer's own calls, whatever becomes of bookings and health checks there.
-    pub fn serves_observer(&self) -> bool {
-        let fault = self.failing_calls.problem().map(|problem| problem.fault);
-        !matches!(fault, Some(Fault::FailingCalls(Failing::Calls | Failing::CallsFromHere)))
-    }
 }

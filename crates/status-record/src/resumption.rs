@@ -70,10 +70,6 @@ impl LastRun {
         self.needs.stand_ins = self.needs.stand_ins.iter().map(moved).collect();
     }
 
-    fn has_charge(&self, node: usize, ground: Ground) -> bool {
-        self.charges.iter().flatten().any(|charge| charge.node == node && charge.ground == ground)
-    }
-
     /// Returns what an entry says that its node has failed, which may have been until the end of the run.
     fn charges_in(&self, entry: &Entry) -> Vec<Charge> {
         // The checks find a probed one again, or it was the word of another gateway, which continues it by itself.
@@ -101,7 +97,8 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     let mut ledger = Ledger::default();
     ledger.resume_reliance(last_run.needs.clone(), ended);
     let in_entries = || last_run.open.iter().flat_map(|entry| last_run.charges_in(entry)).collect();
-    for charge in last_run.charges.clone().unwrap_or_else(in_entries) {
+    let charges: Vec<Charge> = last_run.charges.clone().unwrap_or_else(in_entries);
+    for &charge in &charges {
         monitor.resume_charge(charge);
         ledger.resume_charge(charge, ended);
     }
@@ -112,8 +109,7 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
                 Some(read) => ledger.resume_shutout(read, nodes, ended),
                 None => ledger.resume_failures(ended),
             },
-            (Kind::Unstable, &[node]) if last_run.has_charge(node, Ground::RecurringBlame) => {}
-            (Kind::Unstable, &[node]) => monitor.resume_instability(node, ended),
+            (Kind::Unstable, &[node]) => monitor.resume_instability(node, &charges, ended),
             (kind, nodes) => kind.problem(nodes).into_iter().for_each(|key| monitor.resume_problem(key)),
         }
     }

@@ -26,15 +26,6 @@ impl Evidence {
         self.served.is_some() && self.facts.is_some_and(|facts| facts.has_passed())
     }
 
-    /// Records that requests have failed lately at every node. That stays true of these errors when the others are forgotten.
-    pub fn share_errors(&mut self) {
-        self.are_errors_shared = true;
-    }
-
-    pub fn are_errors_shared(&self) -> bool {
-        self.are_errors_shared
-    }
-
     pub fn has_failed_request(&self) -> bool {
         self.failed.is_some()
     }

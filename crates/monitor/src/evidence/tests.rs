@@ -130,22 +130,3 @@ fn a_node_that_says_nothing_about_itself_is_back_only_when_its_peers_cease_to_mi
     assert!(is_lost_at(&mut evidence, facts, 13, true));
     assert!(!is_lost_at(&mut evidence, facts, 14, false));
 }
-
-#[test]
-fn a_gateway_that_finds_a_node_well_ends_the_errors_of_a_page_for_good_unless_it_asks_only_for_its_health() {
-    let second = |second: u64| Timestamp::from_millis(second * 1_000);
-    let found_well = OnRecord { is_watched: true, present_at: Some(second(3)), ..OnRecord::default() };
-
-    for (served, errors) in [(Reply::Report(PeerReport::default()), 0), (Reply::Unsupported, 1)] {
-        let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
-        for (at, reply) in [(1, served.clone()), (2, Reply::Failed), (3, served)] {
-            facts.record_check(Ok(&failover::HealthReport::default()), second(at), second(at));
-            evidence.learn(facts);
-            evidence.hear(reply, Duration::ZERO, true, second(at));
-            evidence.review_contact(found_well, second(at));
-        }
-
-        evidence.review_contact(OnRecord::default(), second(4));
-        assert_eq!(evidence.errors.occurrences(), errors);
-    }
-}

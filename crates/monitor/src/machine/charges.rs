@@ -15,7 +15,7 @@ impl Monitor {
         let mut charges = Vec::new();
         for node in 0..self.evidence.len() {
             for trouble in Trouble::ALL {
-                let relapses = self.relapses(node, trouble);
+                let relapses = self.tracks.nodes[node][trouble];
                 let charge = Charge { node, ground: Ground::Relapse(trouble), at: relapses.changed_at() };
                 charges.extend(repeat_n(charge, relapses.occurrences().min(RECURS_FROM) as usize));
             }
@@ -29,7 +29,7 @@ impl Monitor {
     /// Continues a charge of an earlier run.
     pub fn resume_charge(&mut self, Charge { node, ground, at }: Charge) {
         match ground {
-            Ground::Relapse(trouble) => self.relapses_mut(node, trouble).begin(at, at),
+            Ground::Relapse(trouble) => self.tracks.nodes[node][trouble].begin(at, at),
             Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
             _ => {}
         }
@@ -40,40 +40,18 @@ impl Monitor {
         self.tracks.left_open.insert(key);
     }
 
-    /// Goes on distrusting a node that was unstable when an earlier run ended `at` this time, if its charges do not say why. Its
+    /// Goes on distrusting a node that was unstable when an earlier run ended `at` this time, if its `charges` do not say why. Its
     /// address may have kept changing, or the run was of an earlier version.
-    pub fn resume_instability(&mut self, node: usize, at: Timestamp) {
-        if Trouble::ALL.into_iter().any(|trouble| self.relapses(node, trouble).recurs()) {
+    pub fn resume_instability(&mut self, node: usize, charges: &[Charge], at: Timestamp) {
+        let fails_bookings = |charge: &Charge| charge.node == node && charge.ground == Ground::RecurringBlame;
+        let tracks = &mut self.tracks.nodes[node];
+        if charges.iter().any(fails_bookings) || Trouble::ALL.into_iter().any(|trouble| tracks[trouble].recurs()) {
             return;
         }
 
         // A lag is left out: behind a limiter it cannot be seen, and so would be expected for ever.
         for trouble in [Trouble::Absent, Trouble::CutOff, Trouble::FailingCalls, Trouble::Slow] {
-            *self.relapses_mut(node, trouble) = Relapses::recurring(at);
-        }
-    }
-
-    fn relapses(&self, node: usize, trouble: Trouble) -> Relapses {
-        let tracks = &self.tracks.nodes[node];
-        match trouble {
-            Trouble::Absent => tracks.absent.relapses,
-            Trouble::CutOff => tracks.cut_off.relapses,
-            Trouble::FailingCalls => tracks.failing_calls.relapses,
-            Trouble::Lagging => tracks.lagging.relapses,
-            Trouble::Slow => tracks.slow.relapses,
-            Trouble::Error => self.evidence[node].errors,
-        }
-    }
-
-    fn relapses_mut(&mut self, node: usize, trouble: Trouble) -> &mut Relapses {
-        let tracks = &mut self.tracks.nodes[node];
-        match trouble {
-            Trouble::Absent => &mut tracks.absent.relapses,
-            Trouble::CutOff => &mut tracks.cut_off.relapses,
-            Trouble::FailingCalls => &mut tracks.failing_calls.relapses,
-            Trouble::Lagging => &mut tracks.lagging.relapses,
-            Trouble::Slow => &mut tracks.slow.relapses,
-            Trouble::Error => &mut self.evidence[node].errors,
+            tracks[trouble] = Relapses::recurring(at);
         }
     }
 }

@@ -207,3 +207,25 @@ fn a_node_that_goes_on_stalling_in_its_maintenance_stays_unstable() {
     page.pass(2);
     assert!(page.gateways[0].status().problem(Key::Unstable(2)).is_some());
 }
+
+/// Regression test: a maintenance forgave a node its problems, but not its single requests.
+#[test]
+fn a_maintenance_forgives_a_node_the_stalls_before_it() {
+    let stall = |page: &mut Page| {
+        page.cluster.defects = vec![(2, Requests(Class::Calls, Effect::Delay(3_000), 100))];
+        page.pass(1);
+        page.cluster.defects.clear();
+        page.pass(12);
+    };
+
+    for (out_of_service, is_unstable) in [(vec![], true), (vec![2], false)] {
+        let mut page = after(0, &[]);
+        (0..2).for_each(|_| stall(&mut page));
+        page.gateways[0].out_of_service = out_of_service;
+        page.pass(10);
+        page.gateways[0].out_of_service.clear();
+        page.pass(10);
+        stall(&mut page);
+        assert_eq!(page.gateways[0].status().problem(Key::Unstable(2)).is_some(), is_unstable);
+    }
+}
