@@ -26,6 +26,8 @@ pub enum Ground {
     RecurringBlame,
     /// One of the times that it has lately had this trouble, up to the number that makes it unstable.
     Relapse(Trouble),
+    /// Likewise for the times that its link to this peer was cut.
+    CutFrom(usize),
     /// Some problem of it is not over. The next run finds that again, and must not take it for a new one.
     Ongoing,
 }
@@ -61,10 +63,12 @@ impl Ground {
             Self::Relapse(Trouble::Lagging) => "was-lagging",
             Self::Relapse(Trouble::Slow) => "was-slow",
             Self::Relapse(Trouble::Error) => "had-error",
+            Self::CutFrom(_) => "link-was-cut",
             Self::Ongoing => "ongoing",
         }
     }
 
+    /// Returns all that concern a single node.
     pub fn all() -> impl Iterator<Item = Self> {
         let of_travellers = Errand::ALL.map(Self::Blame).into_iter().chain([
             Self::Suspicion,
@@ -75,7 +79,11 @@ impl Ground {
         of_travellers.chain(Trouble::ALL.map(Self::Relapse)).chain([Self::Ongoing])
     }
 
-    pub fn named(name: &str) -> Option<Self> {
-        Self::all().find(|ground| ground.as_str() == name)
+    pub fn named(name: &str, peer: Option<usize>) -> Option<Self> {
+        Self::all().chain(peer.map(Self::CutFrom)).find(|ground| ground.as_str() == name)
+    }
+
+    pub const fn peer(self) -> Option<usize> {
+        if let Self::CutFrom(peer) = self { Some(peer) } else { None }
     }
 }

@@ -257,6 +257,16 @@ impl Track {
         self.may_be_inherited = true;
     }
 
+    /// Counts a cut of a link that an earlier run has seen `at` this time. One that recurs is not over until it has stayed away.
+    pub fn resume_cut(&mut self, key: Key, at: Timestamp) {
+        self.relapses.begin(at, at);
+        if self.relapses.recurs() {
+            self.find(key, Fault::LinkCut { is_one_way: false }, at);
+            self.found = self.found.map(|cut| Problem { is_confirmed: true, clearing_since: Some(at), ..cut });
+            self.is_active = true;
+        }
+    }
+
     /// Returns whether it is going on, or the last occurrence that an earlier run has counted may be.
     pub fn may_go_on(&self) -> bool {
         self.is_active || (self.may_be_inherited && self.relapses.occurrences() > 0)

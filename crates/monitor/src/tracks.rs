@@ -317,7 +317,12 @@ impl Tracks {
     pub fn doubtful_links(&self, diagnosis: &Diagnosis<'_>) -> BTreeSet<(usize, usize)> {
         let lately_cut = diagnosis.unproven_links.iter().filter(|link| self.links.contains_key(link));
         let left_open = self.left_open.iter().filter_map(|key| key.link());
-        sort::collect(diagnosis.failing_links.iter().chain(lately_cut).copied().chain(left_open))
+        let own = diagnosis.failing_links.iter().chain(lately_cut).copied();
+        sort::collect(own.chain(left_open).chain(self.cut_on_record()))
+    }
+
+    fn cut_on_record(&self) -> impl Iterator<Item = (usize, usize)> {
+        self.by_gateways.iter().flat_map(|recorded| recorded.problems.keys()).filter_map(|key| key.link())
     }
 
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
@@ -332,12 +337,7 @@ impl Tracks {
             let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
             is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
         };
-        let cut_on_record: Vec<_> = self
-            .by_gateways
-            .iter()
-            .flat_map(|recorded| recorded.problems.keys())
-            .filter_map(|key| key.link())
-            .collect();
+        let cut_on_record: Vec<_> = self.cut_on_record().collect();
         cut.extend(cut_on_record.iter().copied().filter(is_hidden));
 
         // A page that has opened since has to be told which links keep failing.

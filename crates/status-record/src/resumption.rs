@@ -65,7 +65,12 @@ impl LastRun {
             node => node,
         };
         self.ids.swap(one, other);
-        self.charges.iter_mut().flatten().for_each(|charge| charge.node = moved(&charge.node));
+        for charge in self.charges.iter_mut().flatten() {
+            charge.node = moved(&charge.node);
+            if let Ground::CutFrom(peer) = &mut charge.ground {
+                *peer = moved(peer);
+            }
+        }
         self.needs.groups = self.needs.groups.iter().map(|group| group.iter().map(moved).collect()).collect();
         self.needs.stand_ins = self.needs.stand_ins.iter().map(moved).collect();
     }

@@ -419,6 +419,22 @@ mod tests {
         }
     }
 
+    #[test]
+    fn the_cut_of_a_link_is_handed_on_to_a_run_that_lists_both_its_ends() {
+        let list = |addresses: &[&str]| {
+            let machine = |address: &str| Machine { name: None, address: address.into(), id: None };
+            Vec::from_iter(addresses.iter().map(|address| ((*address).to_owned(), machine(address))))
+        };
+        let cut = Charge { node: 0, ground: Ground::CutFrom(1), at: second(4) };
+        let mut record = record();
+        record.follow(&Review { charges: vec![cut], ..review(&steady(2), 10) });
+
+        assert_eq!(record.begin_run(list(&["a"]), second(10)).charges, Some(Vec::new()));
+        record.follow(&review(&steady(1), 11));
+        let handed_on = record.begin_run(list(&["c", "b", "a"]), second(11)).charges.unwrap();
+        assert_eq!(Vec::from_iter(handed_on.iter().map(|one| (one.node, one.ground))), [(2, Ground::CutFrom(1))]);
+    }
+
     /// Regression test: two nodes had exchanged their ports, and the sound one "had failed bookings".
     #[test]
     fn a_charge_and_a_need_go_with_the_name_of_their_node_if_that_has_another_address() {

@@ -43,7 +43,7 @@ impl Ledger {
             Ground::Suspicion => self.suspicions.resume(node, at, ended),
             Ground::Hearsay => self.adopt(node, Verdict { standing: Standing::Blamed, at }),
             Ground::Cleared => self.adopt(node, Verdict { standing: Standing::Cleared, at }),
-            Ground::Relapse(_) | Ground::Ongoing => {}
+            Ground::Relapse(_) | Ground::CutFrom(_) | Ground::Ongoing => {}
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The relapses of each node, as [`Charge`]s. Runs that are shorter than three of them would never find a node unstable.
+//! The relapses of each node and link, as [`Charge`]s. Runs that are shorter than three of them would never expect a fault again.
 
 use std::iter::repeat_n;
 
@@ -15,13 +15,14 @@ impl Monitor {
         let mut charges = Vec::new();
         for node in 0..self.evidence.len() {
             for trouble in Trouble::ALL {
-                let relapses = self.tracks.nodes[node][trouble];
-                let charge = Charge { node, ground: Ground::Relapse(trouble), at: relapses.changed_at() };
-                charges.extend(repeat_n(charge, relapses.occurrences().min(RECURS_FROM) as usize));
+                charges.extend(as_charges(self.tracks.nodes[node][trouble], node, Ground::Relapse(trouble)));
             }
             if self.tracks.nodes[node].keyed(node).iter().any(|(_, track)| track.may_go_on()) {
                 charges.push(Charge { node, ground: Ground::Ongoing, at: self.lookout.now });
             }
+        }
+        for (&(node, peer), track) in &self.tracks.links {
+            charges.extend(as_charges(track.relapses, node, Ground::CutFrom(peer)));
         }
         charges
     }
@@ -30,6 +31,10 @@ impl Monitor {
     pub fn resume_charge(&mut self, Charge { node, ground, at }: Charge) {
         match ground {
             Ground::Relapse(trouble) => self.tracks.nodes[node][trouble].begin(at, at),
+            Ground::CutFrom(peer) => {
+                let (one, other) = (node.min(peer), node.max(peer));
+                self.tracks.links.entry((one, other)).or_default().resume_cut(Key::Link(one, other), at);
+            }
             Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
             _ => {}
         }
@@ -38,6 +43,9 @@ impl Monitor {
     /// Allows for a problem that was going on when an earlier run ended, until this one would have found it again.
     pub fn resume_problem(&mut self, key: Key) {
         self.tracks.left_open.insert(key);
+        if let Some(track) = key.link().and_then(|link| self.tracks.links.get_mut(&link)) {
+            track.inherit();
+        }
     }
 
     /// Goes on distrusting a node that was unstable when an earlier run ended `at` this time, if its `charges` do not say why. Its
@@ -54,4 +62,8 @@ impl Monitor {
             tracks[trouble] = Relapses::recurring(at);
         }
     }
+}
+
+fn as_charges(relapses: Relapses, node: usize, ground: Ground) -> impl Iterator<Item = Charge> {
+    repeat_n(Charge { node, ground, at: relapses.changed_at() }, relapses.occurrences().min(RECURS_FROM) as usize)
 }

@@ -229,3 +229,31 @@ fn a_maintenance_forgives_a_node_the_stalls_before_it() {
         assert_eq!(page.gateways[0].status().problem(Key::Unstable(2)).is_some(), is_unstable);
     }
 }
+
+/// Regression test: "One may fail" between two cuts, after which the loss of a node stopped bookings.
+#[test]
+fn a_link_counts_as_cut_from_its_third_cut_until_it_has_worked_for_a_minute_although_no_run_has_seen_two() {
+    let is_cut = |page: &Page| page.gateways[0].status().problem(Key::Link(1, 2)).is_some();
+    let mut page = after(0, &[]);
+    let cuts = [(); 3].map(|()| {
+        relapse(&mut page, CutFrom(1));
+        is_cut(&page)
+    });
+    assert_eq!(cuts, [false, false, true]);
+
+    page.reload();
+    pass(&mut page, 20);
+    assert_eq!([page.gateways[0].status().may_fail(), page.status().may_fail()], [Some(0); 2]);
+
+    pass(&mut page, 40);
+    assert_eq!((is_cut(&page), page.status().may_fail()), (false, Some(1)));
+}
+
+#[test]
+fn a_cut_that_outlasts_many_runs_is_over_with_its_repair() {
+    let mut page = after(0, &[(2, CutFrom(1))]);
+    pass(&mut page, 50);
+    page.cluster.defects.clear();
+    pass(&mut page, 20);
+    assert!(page.gateways[0].status().problem(Key::Link(1, 2)).is_none());
+}

@@ -197,8 +197,8 @@ impl<'a> Trial<'a> {
         fault.looks_down(watched_from.unwrap_or(0), self.second())
     }
 
-    /// Returns whether an observer may have yet to see again that a fault comes and goes. No run hands on the relapses of a link, or
-    /// one that it has not seen for long enough.
+    /// Returns whether an observer may have yet to see again that a fault comes and goes. No run hands on a relapse that it has not
+    /// seen for long enough.
     fn is_relearning(&self, who: &str) -> bool {
         let has_just_restarted = self.redeployed.is_some_and(|at| self.second() < self.settles_from(at));
         who == "gateway" && has_just_restarted && self.story.faults.iter().any(Fault::comes_and_goes)

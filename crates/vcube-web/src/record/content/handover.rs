@@ -13,10 +13,19 @@ use super::{Content, Head, Machine, places_of};
 /// A [`Charge`] against one of [`Head::machines`].
 #[derive(Clone, Serialize, Deserialize)]
 pub struct StoredCharge {
-    pub machine: usize,
+    machine: usize,
     ground: String,
+    /// The machine at the other end, if the charge is about a link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    peer: Option<usize>,
     /// The time from it to [`Head::watched_until`], which a correction of the clock does not change.
     age_ms: u64,
+}
+
+impl StoredCharge {
+    pub fn machines_mut(&mut self) -> impl Iterator<Item = &mut usize> {
+        std::iter::once(&mut self.machine).chain(&mut self.peer)
+    }
 }
 
 impl Content {
@@ -40,12 +49,15 @@ impl Content {
     pub fn note_charges(&mut self, charges: &[Charge], now: Timestamp) {
         let mut all = self.head.charges.take().unwrap_or_default();
         all.retain(|charge| {
-            Duration::from_millis(charge.age_ms) < FAILING_IS_FORGOTTEN_AFTER && !self.listed.contains(&charge.machine)
+            let is_watched =
+                [charge.machine].into_iter().chain(charge.peer).all(|machine| self.listed.contains(&machine));
+            Duration::from_millis(charge.age_ms) < FAILING_IS_FORGOTTEN_AFTER && !is_watched
         });
 
         let stored = |charge: &Charge| StoredCharge {
             machine: self.listed[charge.node],
             ground: charge.ground.as_str().to_owned(),
+            peer: charge.ground.peer().map(|peer| self.listed[peer]),
             age_ms: now.since(charge.at).as_millis() as u64,
         };
         all.extend(charges.iter().map(stored));
@@ -81,7 +93,7 @@ impl Content {
         let charge = |stored: &StoredCharge| {
             let node = node_of(stored.machine)?;
             let at = ended.saturating_sub(Duration::from_millis(stored.age_ms));
-            Some(Charge { node, ground: Ground::named(&stored.ground)?, at })
+            Some(Charge { node, ground: Ground::named(&stored.ground, stored.peer.and_then(node_of))?, at })
         };
         let charges = self.head.charges.as_ref().map(|all| all.iter().filter_map(charge).collect());
         let ids = places.iter().map(|place| machines[(*place)?].id.clone()).collect();

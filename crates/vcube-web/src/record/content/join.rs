@@ -74,7 +74,7 @@ impl Content {
         self.head.machines = machines;
 
         let entries = self.ended.iter_mut().chain(&mut self.head.open);
-        let charged = self.head.charges.iter_mut().flatten().map(|charge| &mut charge.machine);
+        let charged = self.head.charges.iter_mut().flatten().flat_map(|charge| charge.machines_mut());
         for node in entries.flat_map(|entry| &mut entry.nodes).chain(&mut self.listed).chain(charged) {
             *node = places.get(*node).copied().unwrap_or(*node);
         }
