@@ -97,7 +97,8 @@ pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Re
 pub use pace::{Attention, Pace};
 pub use policy::{
     ANSWERS_WITHIN, ASK_CLOSELY, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, GATEWAY_FINDS_WITHIN,
-    MOST_ASKED, RECONNECTS_WITHIN, SHORTEST_SLEEP, SILENT_FOR, STABLE_AFTER, USUAL_TEST_INTERVAL, outdated_after,
+    MOST_ASKED, RECONNECTS_WITHIN, RECURS_FROM, SHORTEST_SLEEP, SILENT_FOR, STABLE_AFTER, USUAL_TEST_INTERVAL,
+    outdated_after,
 };
 pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
 pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome, Step};

@@ -27,20 +27,24 @@ pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
     let mut seen = Vec::new();
     let mut of_present_runs = BTreeMap::new();
     let really_down = LazyCell::new(|| unrefuted_times(&(Kind::Down, topic.1.clone()), witnesses));
-    let refuted_in = |claim| refutations(topic, claim, witnesses, (topic.0 == Kind::Unstable).then(|| &*really_down));
+    let refuted_in =
+        |claim: Claim<'_>| refutations(topic, claim, witnesses, claim.may_be_miscounted.then(|| &*really_down));
     for witness in witnesses {
         for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
+            let may_be_miscounted =
+                account.kind == Kind::Unstable && !witness.has_kept_losing_way(account, &really_down);
+            let claim = Claim { may_be_miscounted, ..Claim::of(account) };
             if has_met_travellers(account, witnesses) {
                 seen.push(account.span());
             } else if account.is_time_uncertain {
-                let claim = Claim { is_lasting: true, ..Claim::of(account) };
+                let claim = Claim { is_lasting: true, ..claim };
                 let is_refuted = witness
                     .possible_time_of(account)
                     .is_some_and(|time| of_present_runs.entry(claim).or_insert_with(|| refuted_in(claim)).covers(time));
                 seen.extend((!is_refuted).then(|| account.span()));
             } else if account.kind != Kind::FailingBookings {
                 // No check shows failing bookings, so they have only the times of their lockouts.
-                groups.entry(Claim::of(account)).or_default().extend(witness.counted(topic, account.span()));
+                groups.entry(claim).or_default().extend(witness.counted(topic, account.span()));
             }
         }
     }
@@ -108,12 +112,20 @@ struct Claim<'a> {
     is_probed: bool,
     /// A gateway that has begun to watch later has not counted the first relapses.
     counted_from: u64,
+    /// Of an instability: it may rest on relapses that another gateway has overlooked.
+    may_be_miscounted: bool,
 }
 
 impl<'a> Claim<'a> {
     fn of(account: &'a Incident) -> Self {
         let counted_from = if account.kind == Kind::Unstable { account.began } else { OPEN };
-        Self { missed: &account.subject, is_lasting: account.is_open(), is_probed: account.is_probed, counted_from }
+        Self {
+            missed: &account.subject,
+            is_lasting: account.is_open(),
+            is_probed: account.is_probed,
+            counted_from,
+            may_be_miscounted: false,
+        }
     }
 }
 
@@ -138,10 +150,19 @@ impl Witness {
         of_travellers.overlaps(incident.began.saturating_sub(RELAPSE_COUNTS_FOR_MS)..incident.span().end)
     }
 
+    /// Returns whether its own way to a node explains an instability: it has kept missing the node, and never while that was
+    /// `really_down`.
+    fn has_kept_losing_way(&self, instability: &Incident, really_down: &Spans) -> bool {
+        let time = widened(instability.span());
+        let topics = Kind::ABSENCES.map(|kind| (kind, instability.subject.clone()));
+        let absences: Spans = topics.iter().flat_map(|topic| self.times_of(topic)).collect();
+        absences.within(time.clone()).count() >= monitor::RECURS_FROM as usize && !really_down.overlaps(time)
+    }
+
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. The times
     /// `with_sight` are those in which any gateway has reached a node.
     fn refutes(&self, topic: &Topic, claim: Claim<'_>, with_sight: &Spans) -> Spans {
-        let Claim { missed, is_lasting, is_probed, counted_from } = claim;
+        let Claim { missed, is_lasting, is_probed, counted_from, .. } = claim;
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],

@@ -307,6 +307,15 @@ fn a_gateway_that_has_paused_does_not_refute_that_a_node_is_unstable_within_a_mi
     assert!(all.open().any(|one| one.kind == Unstable));
 }
 
+/// Regression test: the node was sound, and one of the two gateways had reached it at any time.
+#[test]
+fn a_gateway_that_has_once_lost_its_way_to_a_node_still_refutes_one_that_keeps_losing_its_own() {
+    let flapping =
+        gateway(&[(Watched, 1, NOW), (Down, 100, 104), (Down, 120, 124), (Down, 140, 144), (Unstable, 100, 204)]);
+    let facts = facts(&[&flapping, &gateway(&[(Watched, 1, NOW), (Down, 160, 171)])]);
+    assert!(facts.iter().all(|fact| fact.0 != Unstable), "{facts:?}");
+}
+
 /// Regression test: with a backend that gives no reports, a gateway without a route takes the node for dead.
 #[test]
 fn a_gateway_that_misses_a_node_while_another_reaches_it_does_not_refute_that_it_is_unstable() {
