@@ -157,7 +157,13 @@ pub fn miss_anonymous_nodes(nodes: &[Evidence], reached: &[Option<bool>]) -> Vec
         return vec![Some(false); nodes.len()];
     }
 
+    // Of several anonymous nodes, none is recognised in a report. They are among its strangers.
+    let mut strangers = nodes.iter().filter_map(Evidence::report).flat_map(|report| &report.strangers).peekable();
+    let are_strangers_up = strangers.peek().is_some() && strangers.all(|member| member.is_up == Some(true));
+    let is_named = |node: usize| nodes.iter().flat_map(Evidence::tests).any(|test| test.peer == node);
+
     let verdict = |(node, is_reached): (usize, &Option<bool>)| match is_reached {
+        None if are_strangers_up && !is_named(node) => Some(false),
         Some(true) => Some(false),
         Some(false) if faulty.contains(&node) => Some(true),
         _ => None,
