@@ -46,6 +46,11 @@ pub enum Trouble {
 
 impl Trouble {
     pub const ALL: [Self; 6] = [Self::Absent, Self::CutOff, Self::FailingCalls, Self::Lagging, Self::Slow, Self::Error];
+
+    /// Returns whether it shows in what the nodes say, and not in what becomes of the observer's requests.
+    pub(crate) const fn is_reported(self) -> bool {
+        matches!(self, Self::CutOff | Self::Lagging)
+    }
 }
 
 impl Ground {

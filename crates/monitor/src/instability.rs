@@ -152,9 +152,19 @@ impl Tracks {
         }
     }
 
-    /// Returns whether some node has had no trouble, except for the one that a loss of the observer's connection may have been.
-    pub fn is_any_node_steady(&self) -> bool {
-        self.nodes.iter().any(|tracks| tracks.relapses().or_more_frequent(tracks[Trouble::Error]).occurrences() <= 1)
+    /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does not
+    /// explain what the nodes have reported themselves, nor a trouble that has made one node unstable and spared another.
+    pub fn forget_own_relapses(&mut self) {
+        for trouble in Trouble::ALL.into_iter().filter(|trouble| !trouble.is_reported()) {
+            // The loss of the connection may have counted once.
+            let is_any_spared = self.nodes.iter().any(|tracks| tracks[trouble].occurrences() <= 1);
+            for tracks in self.nodes.iter_mut().filter(|tracks| !is_any_spared || tracks.unstable.recorded().is_none())
+            {
+                tracks[trouble] = Relapses::NONE;
+            }
+        }
+        self.stopped.relapses = Relapses::NONE;
+        self.failing_bookings.relapses = Relapses::NONE;
     }
 }
 

@@ -19,7 +19,6 @@ use crate::policy::{
     BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
     STABLE_AFTER,
 };
-use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::stop::{Judgement, Stop};
 use crate::track::{Finding, Track};
@@ -92,7 +91,8 @@ impl Monitor {
             Sight::Paused => self.status.sight = Sight::Paused,
             Sight::Offline { has_network } => {
                 self.interrupt(now);
-                self.forget_own_relapses();
+                self.evidence.iter_mut().for_each(Evidence::forget_dropouts);
+                self.tracks.forget_own_relapses();
                 self.lookout.go_offline(has_network);
 
                 let has_network = self.lookout.has_network();
@@ -136,7 +136,8 @@ impl Monitor {
             }
             Observation::Drill(node) => {
                 if self.tracks.nodes.get(node).is_some_and(|tracks| tracks.unstable.recorded().is_none()) {
-                    self.forget_relapses(node);
+                    self.evidence[node].forget_dropouts();
+                    self.tracks.nodes[node].forget_relapses();
                 }
             }
             Observation::Asked { node, took, mut reply } => {
@@ -159,27 +160,6 @@ impl Monitor {
         self.disregard_earlier_checks(now);
         self.logs.interrupt();
         self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
-    }
-
-    /// Forgets what has come and gone, which may have been the observer's own connection. That does not explain a node which was
-    /// unstable beside a steady one.
-    fn forget_own_relapses(&mut self) {
-        let is_any_steady = self.tracks.is_any_node_steady();
-        for node in 0..self.evidence.len() {
-            if !is_any_steady || self.tracks.nodes[node].unstable.recorded().is_none() {
-                self.forget_relapses(node);
-            }
-        }
-
-        let Tracks { links, stopped, failing_bookings, unlisted_down, .. } = &mut self.tracks;
-        for track in links.values_mut().chain([stopped, failing_bookings, unlisted_down]) {
-            track.relapses = Relapses::NONE;
-        }
-    }
-
-    fn forget_relapses(&mut self, node: usize) {
-        self.evidence[node].forget_dropouts();
-        self.tracks.nodes[node].forget_relapses();
     }
 
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.

@@ -7,7 +7,10 @@ use failover::{Maintenance, Timestamp, sort};
 use crate::diagnosis::Diagnosis;
 use crate::node_tracks::NodeTracks;
 use crate::observation::OnRecord;
-use crate::policy::{ANSWERS_WITHIN, CUT_SHOWS_WITHIN, MOST_ASKED, SAME_ROUND, TESTS_ITSELF_WITHIN};
+use crate::policy::{
+    ANSWERS_WITHIN, CUT_SHOWS_WITHIN, GATEWAY_FINDS_WITHIN, MOST_ASKED, RECORD_ARRIVES_WITHIN, SAME_ROUND,
+    TESTS_ITSELF_WITHIN,
+};
 use crate::track::{Finding, Source, Track};
 use crate::{Contact, Experience, Failing, Failures, Fault, Key, Recorded, Subject};
 
@@ -22,8 +25,8 @@ pub struct Tracks {
     pub links: BTreeMap<(usize, usize), Track>,
     /// The tests from one node to another that have just been passing, each with the first and the last time.
     pub passing: BTreeMap<(usize, usize), (Timestamp, Timestamp)>,
-    /// The links that this observer has seen to keep failing, for as long as the gateways say so too.
-    pub seen_to_recur: BTreeSet<(usize, usize)>,
+    /// When this observer has last known by itself that a link keeps failing, until the gateways' record may have caught up with that.
+    pub seen_to_recur: BTreeMap<(usize, usize), Timestamp>,
     /// For each node that is cut off: the peers to which its links have failed since then.
     pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
     /// For each node that is cut off: when its links were last not known to work, if that was a moment ago.
@@ -340,12 +343,10 @@ impl Tracks {
         let cut_on_record: Vec<_> = self.cut_on_record().collect();
         cut.extend(cut_on_record.iter().copied().filter(is_hidden));
 
-        // A page that has opened since has to be told which links keep failing.
-        let recorded = self.by_gateways.as_ref().map(|recorded| recorded.recurring_links.clone()).unwrap_or_default();
-        self.seen_to_recur.retain(|link| recorded.contains(link));
-        self.seen_to_recur
-            .extend(self.links.iter().filter(|(_, track)| track.relapses.recurs()).map(|(link, _)| *link));
-        cut.extend(recorded.difference(&self.seen_to_recur));
+        // A page that has opened since, or has slept, has to be told which links keep failing.
+        self.seen_to_recur.retain(|_, at| now.since(*at) < GATEWAY_FINDS_WITHIN + RECORD_ARRIVES_WITHIN);
+        let recorded = self.by_gateways.iter().flat_map(|recorded| &recorded.recurring_links);
+        cut.extend(recorded.filter(|link| !self.seen_to_recur.contains_key(link)));
 
         for link in &cut {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
@@ -370,6 +371,8 @@ impl Tracks {
             }
         }
         self.links.retain(|_, track| track.is_recent());
+        let recurring = self.links.iter().filter(|(_, track)| track.relapses.recurs());
+        self.seen_to_recur.extend(recurring.map(|(link, _)| (*link, now)));
         for test in diagnosis.passing_tests() {
             self.passing.entry(test).or_insert((now, now)).1 = now;
         }

@@ -195,18 +195,64 @@ fn requests_that_only_this_page_loses_make_a_node_unstable_only_without_a_gatewa
     }
 }
 
-/// Regression test: "One may fail" beside a node that kept crashing, once the laptop had changed its network.
-#[test]
-fn a_page_that_was_offline_for_a_moment_still_knows_that_one_node_is_unstable() {
-    let mut page = calm_page();
-    for defects in [vec![(2, Defect::Killed)], vec![]].into_iter().cycle().take(6) {
+/// Lets a defect of node 2 come and go so many times.
+fn relapse(page: &mut Page, defect: Defect, times: usize) {
+    for defects in [vec![(2, defect)], vec![]].into_iter().cycle().take(2 * times) {
         page.cluster.defects = defects;
         page.pass(12);
     }
+}
+
+fn change_network(page: &mut Page) {
     for sight in [Sight::Offline { has_network: false }, Sight::Clear] {
         page.sight = sight;
         page.pass(2);
     }
-    page.pass(15);
-    assert_eq!((page.status().problem(Key::Unstable(2)).is_some(), page.status().may_fail()), (true, Some(0)));
+}
+
+/// Regression test: "One may fail" beside a node that kept crashing, once the laptop had changed its network.
+#[test]
+fn a_page_that_was_offline_for_a_moment_still_knows_what_keeps_failing() {
+    let cases = [
+        (Defect::Killed, Key::Unstable(2)),
+        (Defect::Isolated, Key::Unstable(2)),
+        (Defect::CutFrom(1), Key::Link(1, 2)),
+    ];
+    for ((defect, key), was_patchy) in cases.into_iter().flat_map(|case| [(case, false), (case, true)]) {
+        let mut page = calm_page();
+        relapse(&mut page, defect, 3);
+        for _ in 0..3 {
+            page.losing = if was_patchy { vec![0, 1, 2] } else { Vec::new() };
+            page.pass(4);
+        }
+        change_network(&mut page);
+        page.pass(15);
+
+        let problems = Vec::from_iter(page.status().problems.iter().map(|problem| problem.key));
+        assert_eq!((problems, page.status().may_fail()), (vec![key], Some(0)), "{defect:?}, {was_patchy}");
+    }
+}
+
+#[test]
+fn a_page_that_was_offline_for_a_moment_counts_on_what_the_nodes_have_reported() {
+    for (defect, key) in [(Defect::Isolated, Key::Unstable(2)), (Defect::CutFrom(1), Key::Link(1, 2))] {
+        let mut page = calm_page();
+        relapse(&mut page, defect, 2);
+        change_network(&mut page);
+        relapse(&mut page, defect, 1);
+        page.pass(15);
+        assert!(page.status().problem(key).is_some(), "{defect:?}");
+    }
+}
+
+/// Regression test: "One may fail" stood above "The link is cut, ongoing".
+#[test]
+fn a_page_that_has_slept_learns_from_the_gateways_that_a_link_has_kept_failing() {
+    let mut page = after(0, &[]);
+    relapse(&mut page, Defect::CutFrom(1), 3);
+    page.sight = Sight::Paused;
+    relapse(&mut page, Defect::CutFrom(1), 3);
+    page.sight = Sight::Clear;
+    page.pass(8);
+    assert_eq!((page.status().problem(Key::Link(1, 2)).is_some(), page.status().may_fail()), (true, Some(0)));
 }
