@@ -58,8 +58,8 @@ struct Trial<'a> {
     changed: u64,
     /// The second in which all gateways were last restarted.
     redeployed: Option<u64>,
-    /// The nodes that each observer has called unstable.
-    unstable: BTreeSet<(&'static str, usize)>,
+    /// The problems that each observer has ever found.
+    found: BTreeSet<(&'static str, Key)>,
     checked: BTreeSet<Vec<Claims>>,
 }
 
@@ -111,7 +111,7 @@ impl<'a> Trial<'a> {
             unusable: BTreeSet::new(),
             changed: 0,
             redeployed: None,
-            unstable: BTreeSet::new(),
+            found: BTreeSet::new(),
             checked: BTreeSet::new(),
         }
     }
@@ -147,7 +147,7 @@ impl<'a> Trial<'a> {
             if let Some(colleague) = &mut self.colleague {
                 colleague.pass_beside(&mut self.page);
             }
-            self.note_unstable_nodes();
+            self.note_problems();
             self.note_unusable_gateways();
         }
     }
@@ -174,13 +174,16 @@ impl<'a> Trial<'a> {
         }
     }
 
-    fn note_unstable_nodes(&mut self) {
-        let mut unstable = Vec::new();
+    fn note_problems(&mut self) {
+        let mut found = Vec::new();
         for (who, status) in self.observers() {
-            let problems = status.problems.iter().filter(|problem| matches!(problem.key, Key::Unstable(_)));
-            unstable.extend(problems.flat_map(|problem| problem.key.nodes()).map(|node| (who, node)));
+            found.extend(status.problems.iter().map(|problem| (who, problem.key)));
         }
-        self.unstable.extend(unstable);
+        self.found.extend(found);
+    }
+
+    fn keeps_redeploying(&self) -> bool {
+        matches!(self.story.mishap, Some((Mishap::Redeployed, _, Course::Recurring { .. })))
     }
 
     fn is_confused(&self) -> bool {
@@ -246,6 +249,13 @@ impl<'a> Trial<'a> {
     /// been hidden by another too often to be seen to recur, and may itself deny the contrast that shows failing bookings.
     fn at_its_known_worst(&self, who: &'static str) -> Cluster {
         let mut cluster = self.at_its_worst();
+        // A booking that hangs at one node after another may outlast each run, so that none sees the contrast.
+        if self.keeps_redeploying() {
+            cluster.defects.retain(|(node, defect)| {
+                let hangs = matches!(defect, Defect::Requests(Class::Bookings, Effect::Hang, _));
+                !hangs || self.found.contains(&(who, Key::FailingCalls(*node)))
+            });
+        }
         if !self.story.is_tangled() || !self.faults.iter().any(Fault::comes_and_goes) {
             return cluster;
         }
@@ -255,7 +265,7 @@ impl<'a> Trial<'a> {
             // Two of them at one node may cover each other's pauses, and a problem that lasts a minute counts as a new one.
             let is_covered =
                 self.faults.iter().any(|other| other != fault && other.node == fault.node && other.comes_and_goes());
-            let is_known = self.unstable.contains(&(who, fault.node)) && !is_covered;
+            let is_known = self.found.contains(&(who, Key::Unstable(fault.node))) && !is_covered;
             if (fault.comes_and_goes() || is_of_bookings) && !is_known {
                 cluster.defects.retain(|defect| *defect != (fault.node, fault.defect));
             }
@@ -466,7 +476,13 @@ impl<'a> Trial<'a> {
             // A gateway that restarts counts anew, and so may miss one occurrence.
             let restarts = matches!(self.story.mishap, Some((Mishap::Dead(_) | Mishap::Redeployed, ..)));
             let missed = usize::from(comes_and_goes && restarts);
-            let is_bounded = began <= most * kinds + missed || (comes_and_goes && may_seem_over);
+            // Checks that are late only for the page count against their node whenever no run is old enough to vouch for it.
+            let is_late = |fault: &Fault| {
+                matches!(fault.defect, Defect::Requests(Class::Checks, Effect::Delay(_), _))
+                    && *key == Key::FailingCalls(fault.node)
+            };
+            let may_return = self.keeps_redeploying() && self.story.faults.iter().any(is_late);
+            let is_bounded = began <= most * kinds + missed || (comes_and_goes && may_seem_over) || may_return;
             prop_assert!(is_bounded, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
         }
         Ok(())
