@@ -99,7 +99,7 @@ async fn refused_in_valid_session(
     if request.idempotency_key.is_some() {
         response = calls.send_to_remaining_nodes(request, response).await?;
     }
-    if response.status == 401 && !has_contract_code(&response) {
+    if response.status == 401 {
         response.status = 403;
     }
     Ok(response)
