@@ -203,7 +203,7 @@ async fn bookings_still_count_as_failing_after_a_restart() {
 
 #[tokio::test]
 async fn the_record_of_an_earlier_build_is_continued_by_the_names_of_its_nodes() {
-    for build in ["670b31d", "95e7957"] {
+    for build in ["670b31d", "95e7957", "04ee102"] {
         record_is_continued(&Path::new("../../tests/fixtures/record").join(build)).await;
     }
 }
