@@ -172,7 +172,7 @@ impl Evidence {
         was_quick && took >= SILENT_FOR && !self.on_record.is_watched
     }
 
-    /// Discards what was learned before a gap, except how often it has dropped out, its process, and that something else answers in its place.
+    /// Discards what was learned before a gap, except its dropouts, its process, and that something else answers in its place.
     pub fn interrupt(&mut self, now: Timestamp) {
         let Self { facts, has_ever_served, is_impersonated, was_foreign, dropouts, .. } = *self;
         *self = Self {

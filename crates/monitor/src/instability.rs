@@ -152,8 +152,8 @@ impl Tracks {
         }
     }
 
-    /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does not
-    /// explain what the nodes have reported themselves, nor a trouble that has made one node unstable and spared another.
+    /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does
+    /// not explain what the nodes have reported themselves, nor a trouble that has made one node unstable and spared another.
     pub fn forget_own_relapses(&mut self) {
         for trouble in Trouble::ALL.into_iter().filter(|trouble| !trouble.is_reported()) {
             // The loss of the connection may have counted once.

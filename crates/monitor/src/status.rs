@@ -251,7 +251,7 @@ pub struct Status {
     /// The links that fail their tests now, including those of nodes that are cut off.
     pub(crate) failing_links: BTreeSet<(usize, usize)>,
     /// The links that a majority cannot count on, even if they are no problem yet: they fail their tests, or were cut a moment ago
-    /// and have not passed one since. Or the gateways have them as cut, who may know that they keep failing.
+    /// and have not passed one since. So are those that the gateways have as cut, which may keep failing.
     pub(crate) doubtful_links: BTreeSet<(usize, usize)>,
     /// The problems of the cluster and of links that may exist without being active.
     pub(crate) undecided: Vec<Key>,

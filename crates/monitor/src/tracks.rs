@@ -106,7 +106,7 @@ impl Tracks {
         }
     }
 
-    /// Follows the problems of a node that runs.
+    /// Follows the problems of a node other than its absence and its instability.
     fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, is_opening: bool, now: Timestamp) {
         // What is found once the first requests have ended may have been there before the observer.
         let evidence = &diagnosis.evidence()[node];
