@@ -27,8 +27,20 @@ pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
     let mut seen = Vec::new();
     let mut of_present_runs = BTreeMap::new();
     let really_down = LazyCell::new(|| unrefuted_times(&(Kind::Down, topic.1.clone()), witnesses));
-    let refuted_in =
-        |claim: Claim<'_>| refutations(topic, claim, witnesses, claim.may_be_miscounted.then(|| &*really_down));
+    let really_stopped = LazyCell::new(|| unrefuted_times(&(Kind::Stopped, Vec::new()), witnesses));
+    let refuted_in = |claim: Claim<'_>| {
+        let in_doubt = |witness: &Witness| {
+            let mut times = Vec::new();
+            if topic.0 == Kind::Unstable {
+                times.extend(witness.was_parted_with(&topic.1, claim.counted_from, &really_stopped));
+            }
+            if claim.may_be_miscounted {
+                times.extend(witness.may_have_miscounted(&topic.1, claim.counted_from, &really_down));
+            }
+            times.into_iter().collect()
+        };
+        refutations(topic, claim, witnesses, in_doubt)
+    };
     for witness in witnesses {
         for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
             let may_be_miscounted =
@@ -87,17 +99,12 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
     }
 }
 
-/// Returns when any gateway knows better than one that has recorded `topic`. For an instability, that depends on when its node was
-/// `really_down`.
-fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], really_down: Option<&Spans>) -> Spans {
+/// Returns when any gateway knows better than one that has recorded `topic`, apart from the times in which its word is `in_doubt`.
+fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], in_doubt: impl Fn(&Witness) -> Spans) -> Spans {
     // Only a gateway that reaches a node records that another one does not.
     let with_sight: Spans =
         witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
-    let of_witness = |witness: &Witness| {
-        let in_doubt =
-            really_down.iter().flat_map(|down| witness.may_have_miscounted(&topic.1, claim.counted_from, down));
-        witness.refutes(topic, claim, &with_sight).without(&in_doubt.collect())
-    };
+    let of_witness = |witness: &Witness| witness.refutes(topic, claim, &with_sight).without(&in_doubt(witness));
     let all: Spans = witnesses.iter().flat_map(of_witness).collect();
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
     all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
@@ -242,12 +249,29 @@ impl Witness {
             let so_far = Spans::from_iter(std::iter::once(time.start..time.end.min(self.heard_at)));
             has_paused || so_far.without(really_down).total_ms() >= RELAPSE_HIDES_IN_MS
         };
-        let with_its_minute = |time: Range<u64>| {
-            // A refutation that begins in the future would end an open incident now.
-            let end = time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
-            time.start..if end > self.heard_at { OPEN } else { end }
+        let outages = self.times_of(&(Kind::Down, nodes.to_vec()));
+        outages.filter(is_in_doubt).map(|time| self.with_its_minute(time)).collect()
+    }
+
+    /// Returns when it cannot vouch for a node with which it has been on the smaller side of a partition since `counted_from`. It has
+    /// reached the node, and had a stop while bookings were not `really_stopped`.
+    fn was_parted_with(&self, nodes: &[String], counted_from: u64, really_stopped: &Spans) -> Vec<Range<u64>> {
+        let is_parted = |stop: &&Incident| {
+            let so_far = Spans::from_iter(std::iter::once(stop.began..stop.span().end.min(self.heard_at)));
+            let misses_only_others = !stop.subject.is_empty() && !nodes.iter().any(|node| stop.subject.contains(node));
+            misses_only_others
+                && stop.span().end > counted_from
+                && so_far.without(really_stopped).total_ms() >= SHORTEST_REFUTATION_MS
         };
-        self.times_of(&(Kind::Down, nodes.to_vec())).filter(is_in_doubt).map(with_its_minute).collect()
+        let stops = self.incidents_of(&(Kind::Stopped, Vec::new()));
+        stops.iter().filter(is_parted).map(|stop| self.with_its_minute(stop.span())).collect()
+    }
+
+    /// Returns the time of a relapse together with that for which it counts.
+    fn with_its_minute(&self, time: Range<u64>) -> Range<u64> {
+        // A refutation that begins in the future would end an open incident now.
+        let end = time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
+        time.start..if end > self.heard_at { OPEN } else { end }
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has

@@ -307,6 +307,26 @@ fn a_gateway_that_has_paused_does_not_refute_that_a_node_is_unstable_within_a_mi
     assert!(all.open().any(|one| one.kind == Unstable));
 }
 
+/// Regression test: the line between two sites kept failing, and the node at the smaller one was counted on.
+#[test]
+fn a_gateway_that_was_parted_from_the_majority_together_with_a_node_does_not_refute_that_it_is_unstable() {
+    let thrice = |kind| [100, 120, 140].map(|began| (kind, began, began + 12));
+    let with_stops_without = |facts: &[Fact], missed: &[usize]| {
+        let mut page = of_three_nodes(page(facts, 0));
+        page.ended.iter_mut().filter(|entry| entry.kind == Stopped).for_each(|stop| stop.nodes = missed.to_vec());
+        let mut replica = Replica::default();
+        load(&mut replica, page, NOW, 0);
+        replica
+    };
+    let larger = [&[(Watched, 1, NOW), (Leader, 1, NOW), (Unstable, 100, 212)], &thrice(Down)[..]].concat();
+    let smaller = [&[(Watched, 1, NOW)], &thrice(Stopped)[..]].concat();
+
+    for (missed, is_unstable) in [(&[0, 2][..], true), (&[0, 1, 2], false)] {
+        let facts = facts(&[&with_stops_without(&larger, &[]), &with_stops_without(&smaller, missed)]);
+        assert_eq!(facts.contains(&(Unstable, 100, 212)), is_unstable, "{facts:?}");
+    }
+}
+
 /// Regression test: the node was sound, and one of the two gateways had reached it at any time.
 #[test]
 fn a_gateway_that_has_once_lost_its_way_to_a_node_still_refutes_one_that_keeps_losing_its_own() {
