@@ -97,12 +97,31 @@ impl NodeTracks {
             self.forget_relapses();
         }
 
-        // A node that is gone shows none of its troubles, and is not well either. An outage that lasts is a problem of its own,
-        // after which the count begins anew.
-        let is_briefly_gone = is_lost && (evidence.is_planned() || self[Trouble::Absent].occurrences() > 0);
-        let is_hidden = |trouble: &Trouble| is_briefly_gone && (*trouble != Trouble::Absent || evidence.is_planned());
-        for trouble in Trouble::ALL.into_iter().filter(is_hidden) {
-            self[trouble].prolong_if_recurring(now);
+        // A node earns trust only while it is well. A problem that lasts is one of its own, after which the count begins anew.
+        let is_gone = self.is_briefly_gone(evidence);
+        let Self { cut_off, failing_calls, lagging, slow, .. } = self;
+        let is_unwell = [cut_off, failing_calls, lagging, slow].iter().any(|track| track.is_new_problem());
+        for trouble in Trouble::ALL {
+            let is_hidden = is_gone && (trouble != Trouble::Absent || evidence.is_planned());
+            if is_hidden || (is_unwell && !self.shows(trouble)) {
+                self[trouble].prolong_if_recurring(now);
+            }
+        }
+    }
+
+    /// Returns whether the node is gone, so that it shows none of its troubles, and that has not lasted for long or is planned.
+    pub fn is_briefly_gone(&self, evidence: &Evidence) -> bool {
+        evidence.contact() == Contact::Lost && (evidence.is_planned() || self[Trouble::Absent].occurrences() > 0)
+    }
+
+    fn shows(&self, trouble: Trouble) -> bool {
+        match trouble {
+            Trouble::Absent => self.absent.is_found(),
+            Trouble::CutOff => self.cut_off.is_found(),
+            Trouble::FailingCalls => self.failing_calls.is_found(),
+            Trouble::Lagging => self.lagging.is_found(),
+            Trouble::Slow => self.slow.is_found(),
+            Trouble::Error => false,
         }
     }
 
@@ -153,14 +172,17 @@ impl Tracks {
     }
 
     /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does
-    /// not explain what the nodes have reported themselves, nor a trouble that has made one node unstable and spared another.
+    /// not explain what the nodes have reported themselves, nor a trouble that was confirmed at one node and has spared another.
     pub fn forget_own_relapses(&mut self) {
         for trouble in Trouble::ALL.into_iter().filter(|trouble| !trouble.is_reported()) {
             // The loss of the connection may have counted once.
             let is_any_spared = self.nodes.iter().any(|tracks| tracks[trouble].occurrences() <= 1);
-            for tracks in self.nodes.iter_mut().filter(|tracks| !is_any_spared || tracks.unstable.recorded().is_none())
-            {
-                tracks[trouble] = Relapses::NONE;
+            for tracks in &mut self.nodes {
+                if !is_any_spared {
+                    tracks[trouble] = Relapses::NONE;
+                } else if tracks.unstable.recorded().is_none() {
+                    tracks[trouble].forget_unconfirmed();
+                }
             }
         }
         self.stopped.relapses = Relapses::NONE;

@@ -8,6 +8,8 @@ use crate::policy::{RECURS_FROM, STABLE_AFTER};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Relapses {
     occurrences: u32,
+    /// How many there were when one was last confirmed.
+    confirmed: u32,
     /// When the first of these occurrences began.
     first: Timestamp,
     /// When it last began or ended, moved on by the time for which it could not be seen since.
@@ -16,11 +18,12 @@ pub struct Relapses {
 }
 
 impl Relapses {
-    pub const NONE: Self = Self { occurrences: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO, reviewed: None };
+    pub const NONE: Self =
+        Self { occurrences: 0, confirmed: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO, reviewed: None };
 
     /// Returns those of a problem that was known to recur `at` this time.
     pub const fn recurring(at: Timestamp) -> Self {
-        Self { occurrences: RECURS_FROM, first: at, changed: at, reviewed: None }
+        Self { occurrences: RECURS_FROM, confirmed: RECURS_FROM, first: at, changed: at, reviewed: None }
     }
 
     /// Counts an occurrence that has been seen `since` then.
@@ -40,6 +43,15 @@ impl Relapses {
         self.changed = now;
     }
 
+    pub const fn confirm(&mut self) {
+        self.confirmed = self.occurrences;
+    }
+
+    /// Forgets the occurrences since the last one that was confirmed.
+    pub const fn forget_unconfirmed(&mut self) {
+        self.occurrences = self.confirmed;
+    }
+
     /// Records that the problem is there at this moment, without counting that as another occurrence.
     pub fn prolong(&mut self, now: Timestamp) {
         self.changed = now;
@@ -54,7 +66,7 @@ impl Relapses {
 
     pub fn review(&mut self, now: Timestamp) {
         if now.since(self.changed) >= STABLE_AFTER {
-            self.occurrences = 0;
+            (self.occurrences, self.confirmed) = (0, 0);
         }
         self.reviewed = Some(now);
     }

@@ -4,7 +4,7 @@ use std::mem::discriminant;
 
 use failover::{Duration, Timestamp};
 
-use crate::policy::{ASK_CLOSELY, DISPUTED_FOR, STABLE_AFTER, holds};
+use crate::policy::{ASK_CLOSELY, DISPUTED_FOR, holds};
 use crate::relapses::Relapses;
 use crate::{Fault, Key, Problem};
 
@@ -51,7 +51,7 @@ pub struct Track {
     kind_since: Timestamp,
     is_active: bool,
     was_seen_absent: bool,
-    /// It may have been going on when an earlier run ended, and has not been seen absent since.
+    /// It may have been going on when it was lost from sight, as at the end of an earlier run, and has not been seen absent since.
     may_be_inherited: bool,
     pub relapses: Relapses,
 }
@@ -158,12 +158,11 @@ impl Track {
 
         // A node has the problem `Unstable` for the time in between, and a link has no other.
         let is_expected_again = self.relapses.recurs() && matches!(key, Key::Link(..));
-        let hold = if is_expected_again { STABLE_AFTER } else { holds(key).end };
         let cleared = *problem.clearing_since.get_or_insert(now);
         if cleared == now {
             self.relapses.end(now);
         }
-        if now.since(cleared) >= hold {
+        if now.since(cleared) >= holds(key).end && !is_expected_again {
             self.end();
         }
     }
@@ -219,6 +218,9 @@ impl Track {
         let may_be_returning = matches!(problem.fault, Fault::Unreachable { .. } | Fault::Forbidden)
             && now.since(self.kind_since) < DISPUTED_FOR;
         problem.is_confirmed |= now.since(self.found_at) >= age && !may_be_returning;
+        if problem.is_confirmed {
+            self.relapses.confirm();
+        }
     }
 
     /// Forgets the time before a gap, except how often the problem has returned. An unconfirmed one may have been the observer's own.
@@ -252,13 +254,14 @@ impl Track {
         self.recorded().is_some() || self.may_be_inherited
     }
 
-    /// Allows for the problem to have been going on when an earlier run ended. If it is found before it is seen absent, it is no relapse.
+    /// Allows for the problem to have been going on while it could not be seen. If it is found before it is seen absent, it is no relapse.
     pub const fn inherit(&mut self) {
         self.may_be_inherited = true;
     }
 
-    /// Counts a cut of a link that an earlier run has seen `at` this time. One that recurs is not over until it has stayed away.
-    pub fn resume_cut(&mut self, key: Key, at: Timestamp) {
+    /// Counts a cut of a link that this track has not followed, and that has ended `at` this time. One that recurs is not over until it
+    /// has stayed away.
+    pub fn count_cut(&mut self, key: Key, at: Timestamp) {
         self.relapses.begin(at, at);
         if self.relapses.recurs() {
             self.find(key, Fault::LinkCut { is_one_way: false }, at);
@@ -270,6 +273,16 @@ impl Track {
     /// Returns whether it is going on, or the last occurrence that an earlier run has counted may be.
     pub fn may_go_on(&self) -> bool {
         self.is_active || (self.may_be_inherited && self.relapses.occurrences() > 0)
+    }
+
+    /// Returns whether it is not active only because it has been out of sight.
+    pub const fn may_go_on_unseen(&self) -> bool {
+        self.may_be_inherited && !self.is_active
+    }
+
+    /// Returns whether it is a problem that has begun too recently to count as a lasting one.
+    pub fn is_new_problem(&self) -> bool {
+        self.is_active && self.relapses.occurrences() > 0
     }
 
     pub fn is_found(&self) -> bool {

@@ -116,7 +116,7 @@ impl Tracks {
             Finding::Absent if has_yet_to_serve && !track.is_found() => Finding::Unknown,
             finding => finding,
         };
-        let isolation = self.review_isolation(node, diagnosis);
+        let isolation = self.review_isolation(node, diagnosis, now);
         let isolation = isolation.certain_if(self.is_recorded(Key::CutOff(node)));
         // The record has no problems of a node in maintenance.
         let recorded = self.by_gateways.as_ref().filter(|_| !evidence.is_planned());
@@ -246,13 +246,13 @@ impl Tracks {
     }
 
     /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.
-    fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>) -> Finding {
+    fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Finding {
         let finding = match diagnosis.isolation(node) {
             Finding::Unknown if self.have_others_booked(node, diagnosis) => Finding::Present(Fault::CutOff),
             finding => finding,
         };
         if !self.nodes[node].cut_off.is_found() {
-            self.lost_peers.remove(&node);
+            self.end_isolation(node, now);
             return finding;
         }
 
@@ -268,6 +268,18 @@ impl Tracks {
         };
         let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
         if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
+    }
+
+    /// The cut of a single link has shown as an isolation because its other end was the leader. It counts for the link too, since the next
+    /// one may come under another leader. A node that keeps being cut off is unstable instead.
+    fn end_isolation(&mut self, node: usize, now: Timestamp) {
+        let lost = Vec::from_iter(self.lost_peers.remove(&node).unwrap_or_default());
+        let [peer] = lost[..] else { return };
+        let link = (node.min(peer), node.max(peer));
+        let isolations = self.nodes[node].cut_off.relapses;
+        if isolations.occurrences() > 0 && !isolations.recurs() && !self.links.get(&link).is_some_and(Track::is_found) {
+            self.links.entry(link).or_insert(Track::SEEN_ABSENT).count_cut(Key::Link(link.0, link.1), now);
+        }
     }
 
     /// Returns whether bookings show a majority beside a node, among peers that do not report one, as during an upgrade. A page has
@@ -354,7 +366,17 @@ impl Tracks {
 
         for (link, track) in &mut self.links {
             let is_proven = diagnosis.have_reported(*link) && !diagnosis.unproven_links.contains(link);
-            let is_unseen = (is_opening && !is_proven) || (self.by_gateways.is_none() && is_hidden(link));
+            // A link whose end is gone neither fails nor works.
+            let is_gone = |node: usize| {
+                self.nodes.get(node).is_some_and(|tracks| tracks.is_briefly_gone(&diagnosis.evidence()[node]))
+            };
+            if is_gone(link.0) || is_gone(link.1) {
+                track.relapses.prolong_if_recurring(now);
+                track.inherit();
+            }
+
+            let awaits_proof = (is_opening || track.may_go_on_unseen()) && !is_proven;
+            let is_unseen = awaits_proof || (self.by_gateways.is_none() && is_hidden(link));
             let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
             let is_one_way = diagnosis.failing_links.contains(link)
                 && (diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0));

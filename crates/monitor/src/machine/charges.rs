@@ -33,7 +33,7 @@ impl Monitor {
             Ground::Relapse(trouble) => self.tracks.nodes[node][trouble].begin(at, at),
             Ground::CutFrom(peer) => {
                 let (one, other) = (node.min(peer), node.max(peer));
-                self.tracks.links.entry((one, other)).or_default().resume_cut(Key::Link(one, other), at);
+                self.tracks.links.entry((one, other)).or_default().count_cut(Key::Link(one, other), at);
             }
             Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
             _ => {}

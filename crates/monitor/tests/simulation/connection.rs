@@ -256,3 +256,14 @@ fn a_page_that_has_slept_learns_from_the_gateways_that_a_link_has_kept_failing()
     page.pass(8);
     assert_eq!((page.status().problem(Key::Link(1, 2)).is_some(), page.status().may_fail()), (true, Some(0)));
 }
+
+/// Regression test: four crashes were in the list, and the node was counted on.
+#[test]
+fn a_page_that_was_offline_for_a_moment_counts_on_the_crashes_that_it_had_confirmed() {
+    let mut page = calm_page();
+    relapse(&mut page, Defect::Killed, 2);
+    change_network(&mut page);
+    page.pass(8);
+    relapse(&mut page, Defect::Killed, 1);
+    assert!(page.status().problem(Key::Unstable(2)).is_some());
+}

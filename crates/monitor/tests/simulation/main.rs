@@ -22,6 +22,7 @@ mod observer;
 mod page;
 mod properties;
 mod reads;
+mod relapses;
 mod reloads;
 mod reports;
 mod restarts;
