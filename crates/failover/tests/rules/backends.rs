@@ -53,6 +53,23 @@ fn nodes_that_have_all_left_a_write_unconfirmed_get_the_next_ones_in_turn() {
     }
 }
 
+/// Regression test: a second booking hung at a former leader that was cut off, while the others had long elected a new one.
+#[test]
+fn the_node_that_took_the_last_write_gets_the_next_after_an_error_but_not_after_a_timeout() {
+    for (fault, next) in [(writes_get(500), 0), (Behaviour::OnlyReadsAnswered, 1)] {
+        let mut world = World::healthy(3);
+        assert!(answered(&world.run(CallSpec::write(Replay::Once))));
+        world.nodes[0] = fault.clone();
+        world.run(CallSpec::write(Replay::Once));
+        assert_eq!(world.last_path(), [0], "{fault:?}");
+
+        world.advance(20_000);
+        assert!(answered(&world.run(CallSpec::READ)));
+        world.run(CallSpec::write(Replay::Once));
+        assert_eq!(world.last_path(), [next], "{fault:?}");
+    }
+}
+
 /// Regression test: every attempt at a booking went to the same follower, so that booking was never possible.
 #[test]
 fn after_a_write_that_a_node_did_not_confirm_the_next_one_goes_to_another_node() {
