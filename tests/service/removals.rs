@@ -3,7 +3,7 @@
 use vcube_raft_frontend::api_service::ApiError;
 use vcube_raft_frontend::api_service::endpoints::removal::Removal;
 
-use crate::scripted::{Reaction, Stage, in_turn, json};
+use crate::scripted::{Reaction, Stage, healthy, in_turn, json};
 use crate::{BOOKED, booking};
 
 fn done() -> Reaction {
@@ -101,6 +101,27 @@ fn a_cancellation_becomes_a_deletion_only_at_a_node_that_cannot_cancel() {
 
         let sent = stage.requests().iter().map(|request| request.method()).collect::<Vec<_>>().join(" ");
         assert_eq!((removal, sent.as_str()), (expected, methods), "{answers:?}");
+    }
+}
+
+/// Regression test: the seat was "not booked", because the node in use was cut off and did not have it.
+#[test]
+fn a_booking_that_is_confirmed_without_its_reservation_is_searched_at_the_node_that_has_taken_it() {
+    for confirmation in ["", r#"{"success":true}"#] {
+        let mut stage = Stage::new(3);
+        let not_leader = || json(500, "This node is not the leader");
+        stage
+            .script(0, healthy(move |request| if request.method() == "POST" { not_leader() } else { json(200, "[]") }));
+        for node in 1..3 {
+            stage.script(
+                node,
+                healthy(move |request| if request.method() == "POST" { json(201, confirmation) } else { held() }),
+            );
+        }
+
+        let api = stage.api;
+        let booked = stage.run(async move { api.reserve(booking(), &api.new_idempotency_key()).await });
+        assert!(booked.is_ok(), "{confirmation}: {booked:?}");
     }
 }
 

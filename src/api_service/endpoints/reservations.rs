@@ -12,7 +12,7 @@ use super::removal::{Removal, VERIFY_DELAYS};
 use super::tickets::Terms;
 use super::wire;
 use crate::api_service::calls::{expect_no_html, send, send_ignoring_body};
-use crate::api_service::{ApiError, ApiService, Call, decode, lenient};
+use crate::api_service::{ApiError, ApiService, Call, Target, decode, lenient};
 use crate::time::Moment;
 
 /// The status of a reservation.
@@ -183,7 +183,8 @@ impl ApiService {
             Err(error) => return Err(error),
         };
 
-        match self.find_booked(&reservation).await {
+        // Another node may be cut off, and a backend without log indexes would not say that it is behind.
+        match self.find_booked_at(Target::Leader, &reservation).await {
             Ok(Some(booked)) => Ok(booked),
             Err(ApiError::Cancelled) => Err(ApiError::Cancelled),
             Ok(None) | Err(_) => Err(error_if_not_found),
@@ -197,11 +198,16 @@ impl ApiService {
     /// Returns an error if the last request for the list has failed, because the earlier ones may have come too soon. Returns
     /// [`ApiError::Cancelled`] when the user has signed out, because the result concerns nobody else.
     pub async fn find_booked(self, wanted: &NewReservation) -> Result<Option<Reservation>, ApiError> {
+        self.find_booked_at(Target::AnyNode, wanted).await
+    }
+
+    async fn find_booked_at(self, target: Target, wanted: &NewReservation) -> Result<Option<Reservation>, ApiError> {
         let mut result = Ok(None);
         for delay in VERIFY_DELAYS {
             self.client().sleep(delay).await;
 
-            match self.reservations_of(&wanted.user_id).await {
+            let request = self.client().get(&path_of_user(&wanted.user_id)).target(target);
+            match self.fetch_json_list::<Reservation>(request).await {
                 Ok(listed) => {
                     let mut reservations = listed.entries.into_iter();
                     let booked =
