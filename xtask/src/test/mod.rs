@@ -53,9 +53,9 @@ const BROWSER_TIMEOUT_S: &str = "120";
 const DRIVER_TIMEOUT_S: &str = "60";
 /// The cargo features of the application in page tests.
 pub const FEATURES: &str = "test-hooks";
-/// A test that takes longer has failed. With `--long`, some take many minutes.
+/// A test that takes longer has failed. With `--long`, the monitor's stories take more than an hour on slow cores.
 const LIMIT: Duration = Duration::from_secs(240);
-const LONG_LIMIT: Duration = Duration::from_secs(3_600);
+const LONG_LIMIT: Duration = Duration::from_secs(10_800);
 
 /// The prefix of the page tests that measure. They are run by `cargo xtask bench`.
 pub const FIGURES: &str = "figures::";
