@@ -8,6 +8,7 @@ use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
 use crate::peers::Peers;
 use crate::policy::{ELECTS_WITHIN, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
+use crate::problem::link_between;
 use crate::status::majority;
 use crate::track::Finding;
 use crate::unlisted::Unlisted;
@@ -86,7 +87,7 @@ impl<'a> Diagnosis<'a> {
         diagnosis.leader_heard_at = leader.map(|leader| diagnosis.peers.claims[leader.node].at);
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =
-            sort::collect(diagnosis.failing_tests.iter().map(|(from, to)| (*from.min(to), *from.max(to))));
+            sort::collect(diagnosis.failing_tests.iter().map(|(from, to)| link_between(*from, *to)));
         diagnosis.unproven_links = diagnosis.find_unproven_links();
         diagnosis
     }
@@ -380,7 +381,7 @@ impl<'a> Diagnosis<'a> {
             let tests = self.nodes[from].tests().iter().filter(|test| test.peer < self.nodes.len());
             let doubts = tests.filter(|test| test.passed != Some(true));
             let unproven = doubts.filter(|test| test.is_own || !self.reaches(test.peer, from)).map(|test| test.peer);
-            links.extend(unproven.map(|to| (from.min(to), from.max(to))));
+            links.extend(unproven.map(|to| link_between(from, to)));
         }
         links
     }

@@ -11,7 +11,7 @@ use crate::evidence::Evidence;
 use crate::node_tracks::NodeTracks;
 use crate::policy::RECURS_FROM;
 use crate::relapses::Relapses;
-use crate::track::Finding;
+use crate::track::{Finding, Track};
 use crate::tracks::Tracks;
 use crate::{Contact, Fault, Key, Trouble};
 
@@ -30,14 +30,7 @@ impl Index<Trouble> for NodeTracks {
     type Output = Relapses;
 
     fn index(&self, trouble: Trouble) -> &Relapses {
-        match trouble {
-            Trouble::Absent => &self.absent.relapses,
-            Trouble::CutOff => &self.cut_off.relapses,
-            Trouble::FailingCalls => &self.failing_calls.relapses,
-            Trouble::Lagging => &self.lagging.relapses,
-            Trouble::Slow => &self.slow.relapses,
-            Trouble::Error => &self.instability.errors,
-        }
+        self.track_of(trouble).map_or(&self.instability.errors, |track| &track.relapses)
     }
 }
 
@@ -55,13 +48,10 @@ impl IndexMut<Trouble> for NodeTracks {
 }
 
 impl NodeTracks {
-    /// Returns the relapses of the most frequent of its problems. A single request that has failed is none.
+    /// Returns the relapses of the most frequent of its problems.
     pub fn relapses(&self) -> Relapses {
-        let of_problems = Trouble::ALL.into_iter().filter(|trouble| *trouble != Trouble::Error);
-        of_problems
-            .map(|trouble| self[trouble])
-            .chain([self.misconfigured.relapses])
-            .fold(Relapses::NONE, Relapses::or_more_frequent)
+        let tracks = Trouble::ALL.into_iter().filter_map(|trouble| self.track_of(trouble)).chain([&self.misconfigured]);
+        tracks.map(|track| track.relapses).fold(Relapses::NONE, Relapses::or_more_frequent)
     }
 
     pub fn has_errors(&self) -> bool {
@@ -103,7 +93,7 @@ impl NodeTracks {
         let is_unwell = [cut_off, failing_calls, lagging, slow].iter().any(|track| track.is_new_problem());
         for trouble in Trouble::ALL {
             let is_hidden = is_gone && (trouble != Trouble::Absent || evidence.is_planned());
-            if is_hidden || (is_unwell && !self.shows(trouble)) {
+            if is_hidden || (is_unwell && !self.track_of(trouble).is_some_and(Track::is_found)) {
                 self[trouble].prolong_if_recurring(now);
             }
         }
@@ -114,14 +104,15 @@ impl NodeTracks {
         evidence.contact() == Contact::Lost && (evidence.is_planned() || self[Trouble::Absent].occurrences() > 0)
     }
 
-    fn shows(&self, trouble: Trouble) -> bool {
+    /// A single request that has failed is no problem, and so has no track.
+    const fn track_of(&self, trouble: Trouble) -> Option<&Track> {
         match trouble {
-            Trouble::Absent => self.absent.is_found(),
-            Trouble::CutOff => self.cut_off.is_found(),
-            Trouble::FailingCalls => self.failing_calls.is_found(),
-            Trouble::Lagging => self.lagging.is_found(),
-            Trouble::Slow => self.slow.is_found(),
-            Trouble::Error => false,
+            Trouble::Absent => Some(&self.absent),
+            Trouble::CutOff => Some(&self.cut_off),
+            Trouble::FailingCalls => Some(&self.failing_calls),
+            Trouble::Lagging => Some(&self.lagging),
+            Trouble::Slow => Some(&self.slow),
+            Trouble::Error => None,
         }
     }
 

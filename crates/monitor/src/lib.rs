@@ -20,7 +20,8 @@
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
 //! | `problem` | which problems there are |
-//! | `track`, `tracks`, `node_tracks` | when a finding becomes a problem, and when that ends |
+//! | `track`, `tracks`, `node_tracks`, `link_tracks` | when a finding becomes a problem, and when that ends |
+//! | `isolation` | which links a node that is cut off has lost, and when it has rejoined |
 //! | `confirmation` | when a problem is recorded and alerted |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `instability` | when that makes a node unstable, and what forgives it |
@@ -52,7 +53,9 @@ mod diagnosis;
 mod evidence;
 mod identity;
 mod instability;
+mod isolation;
 mod leadership;
+mod link_tracks;
 mod logs;
 mod lookout;
 mod machine;

@@ -3,6 +3,7 @@
 use failover::Timestamp;
 
 use crate::instability::Instability;
+use crate::isolation::Isolation;
 use crate::track::Track;
 use crate::{Failing, Fault, Key};
 
@@ -16,12 +17,23 @@ pub struct NodeTracks {
     pub slow: Track,
     pub misconfigured: Track,
     pub instability: Instability,
+    pub isolation: Isolation,
 }
 
 impl NodeTracks {
     pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {
         // A track that is added must not be forgotten here.
-        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, instability: _ } = self;
+        let Self {
+            absent,
+            cut_off,
+            failing_calls,
+            lagging,
+            unstable,
+            slow,
+            misconfigured,
+            instability: _,
+            isolation: _,
+        } = self;
         [
             (Key::Absent(node), absent),
             (Key::CutOff(node), cut_off),
@@ -34,14 +46,33 @@ impl NodeTracks {
     }
 
     pub fn all_mut(&mut self) -> [&mut Track; 7] {
-        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, instability: _ } = self;
+        let Self {
+            absent,
+            cut_off,
+            failing_calls,
+            lagging,
+            unstable,
+            slow,
+            misconfigured,
+            instability: _,
+            isolation: _,
+        } = self;
         [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
     }
 
     /// Lets the problems that outlast a maintenance begin at its end.
     pub fn postpone(&mut self, now: Timestamp) {
-        let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _, instability: _ } =
-            self;
+        let Self {
+            cut_off,
+            failing_calls,
+            lagging,
+            unstable,
+            slow,
+            absent: _,
+            misconfigured: _,
+            instability: _,
+            isolation: _,
+        } = self;
         for track in [cut_off, failing_calls, lagging, unstable, slow] {
             track.finish_clearing();
             track.postpone(now);

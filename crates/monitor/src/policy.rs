@@ -14,6 +14,8 @@ pub struct Holds {
     pub begin: Duration,
     /// Until its absence ends the problem.
     pub end: Duration,
+    /// Once it recurs, it lasts through the times in between. A node has the problem `Unstable` for those, and a link has no other.
+    pub bridges_relapses: bool,
 }
 
 pub const fn holds(key: Key) -> Holds {
@@ -26,7 +28,7 @@ pub const fn holds(key: Key) -> Holds {
         Key::Slow(_) => (5, 5),
         Key::CutOff(_) | Key::Link(..) => (3, 1),
     };
-    Holds { begin: secs(begin), end: secs(end) }
+    Holds { begin: secs(begin), end: secs(end), bridges_relapses: matches!(key, Key::Link(..)) }
 }
 
 /// The all-clear for a node or a link waits for this time, so that a fault which comes and goes causes one alert.

@@ -8,6 +8,13 @@ use failover::{Duration, FailureReason, Timestamp};
 use crate::FailsAt;
 use crate::policy::MOST_NAMED_LINKS;
 
+/// Two nodes, the lower position first.
+pub type Link = (usize, usize);
+
+pub fn link_between(one: usize, other: usize) -> Link {
+    (one.min(other), one.max(other))
+}
+
 /// Identifies a problem. The gravest sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Key {
@@ -64,7 +71,8 @@ impl Key {
             Self::Unstable(node) => Self::Unstable(position(node)?),
             Self::Slow(node) => Self::Slow(position(node)?),
             Self::Link(one, other) => {
-                Self::Link(position(one)?.min(position(other)?), position(one)?.max(position(other)?))
+                let (one, other) = link_between(position(one)?, position(other)?);
+                Self::Link(one, other)
             }
         })
     }

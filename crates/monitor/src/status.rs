@@ -8,6 +8,7 @@ use failover::{FailureReason, Maintenance, Timestamp};
 use crate::evidence::Process;
 use crate::observation::is_silence;
 use crate::policy::TRAILING_ENTRIES;
+use crate::problem::link_between;
 use crate::{
     Advice, Elsewhere, Fault, Key, Member, Needs, Network, Pace, Problem, ReliedOn, Sight, Subject, TwoLeaders,
     UnservedVisitors,
@@ -306,8 +307,8 @@ impl Status {
         }
 
         let is_cut =
-            |one, other| self.failing_links.contains(&(one, other)) || self.problem(Key::Link(one, other)).is_some();
-        (0..self.nodes.len()).filter(|peer| is_cut(node.min(*peer), node.max(*peer))).collect()
+            |(one, other)| self.failing_links.contains(&(one, other)) || self.problem(Key::Link(one, other)).is_some();
+        (0..self.nodes.len()).filter(|peer| is_cut(link_between(node, *peer))).collect()
     }
 
     /// Returns the node that leads now.
@@ -317,7 +318,7 @@ impl Status {
 
     /// Returns the link over which a node passes bookings on, with the lower position first.
     pub(crate) fn link_to_leader(&self, node: usize) -> Option<(usize, usize)> {
-        self.leading().map(|leader| (node.min(leader), node.max(leader)))
+        self.leading().map(|leader| link_between(node, leader))
     }
 
     /// Returns whether bookings have stopped because the nodes that reach each other are no majority.

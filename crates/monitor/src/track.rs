@@ -156,8 +156,7 @@ impl Track {
             *is_one_way = false;
         }
 
-        // A node has the problem `Unstable` for the time in between, and a link has no other.
-        let is_expected_again = self.relapses.recurs() && matches!(key, Key::Link(..));
+        let is_expected_again = self.relapses.recurs() && holds(key).bridges_relapses;
         let cleared = *problem.clearing_since.get_or_insert(now);
         if cleared == now {
             self.relapses.end(now);
@@ -259,15 +258,11 @@ impl Track {
         self.may_be_inherited = true;
     }
 
-    /// Counts a cut of a link that this track has not followed, and that has ended `at` this time. One that recurs is not over until it
-    /// has stayed away.
-    pub fn count_cut(&mut self, key: Key, at: Timestamp) {
-        self.relapses.begin(at, at);
-        if self.relapses.recurs() {
-            self.find(key, Fault::LinkCut { is_one_way: false }, at);
-            self.found = self.found.map(|cut| Problem { is_confirmed: true, clearing_since: Some(at), ..cut });
-            self.is_active = true;
-        }
+    /// Takes up a confirmed problem that this track has not followed, and that was last there `at` this time.
+    pub fn begin_clearing(&mut self, key: Key, fault: Fault, at: Timestamp) {
+        self.find(key, fault, at);
+        self.found = self.found.map(|problem| Problem { is_confirmed: true, clearing_since: Some(at), ..problem });
+        self.is_active = true;
     }
 
     /// Returns whether it is going on, or the last occurrence that an earlier run has counted may be.

@@ -1,16 +1,15 @@
 //! One [`Track`] for every problem that a cluster can have, so that none hides another.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use failover::{Maintenance, Timestamp, sort};
+use failover::{Maintenance, Timestamp};
 
 use crate::diagnosis::Diagnosis;
+use crate::link_tracks::LinkTracks;
 use crate::node_tracks::NodeTracks;
 use crate::observation::OnRecord;
-use crate::policy::{
-    ANSWERS_WITHIN, CUT_SHOWS_WITHIN, GATEWAY_FINDS_WITHIN, MOST_ASKED, RECORD_ARRIVES_WITHIN, SAME_ROUND,
-    TESTS_ITSELF_WITHIN,
-};
+use crate::policy::{ANSWERS_WITHIN, MOST_ASKED};
+use crate::problem::link_between;
 use crate::track::{Finding, Source, Track};
 use crate::{Contact, Experience, Failing, Failures, Fault, Key, Recorded, Subject};
 
@@ -21,16 +20,7 @@ pub struct Tracks {
     pub failing_bookings: Track,
     pub unlisted_down: Track,
     pub nodes: Vec<NodeTracks>,
-    /// Only the links that were found to be cut.
-    pub links: BTreeMap<(usize, usize), Track>,
-    /// The tests from one node to another that have just been passing, each with the first and the last time.
-    pub passing: BTreeMap<(usize, usize), (Timestamp, Timestamp)>,
-    /// When this observer has last known by itself that a link keeps failing, until the gateways' record may have caught up with that.
-    pub seen_to_recur: BTreeMap<(usize, usize), Timestamp>,
-    /// For each node that is cut off: the peers to which its links have failed since then.
-    pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
-    /// For each node that is cut off: when its links were last not known to work, if that was a moment ago.
-    pub unsound_at: BTreeMap<usize, Timestamp>,
+    pub links: LinkTracks,
     /// The problems that were going on when an earlier run ended, until this one has had the time to find them again.
     pub left_open: BTreeSet<Key>,
     pub by_gateways: Option<Recorded>,
@@ -44,7 +34,7 @@ impl Tracks {
 
     /// Returns those that belong to no single node.
     pub fn between_nodes(&self) -> impl Iterator<Item = (Key, &Track)> {
-        let links = self.links.iter().map(|((one, other), track)| (Key::Link(*one, *other), track));
+        let links = self.links.iter().map(|((one, other), track)| (Key::Link(one, other), track));
         [
             (Key::Offline, &self.offline),
             (Key::Stopped, &self.stopped),
@@ -58,7 +48,7 @@ impl Tracks {
     /// Returns all but that of the observer itself.
     pub fn of_cluster_mut(&mut self) -> impl Iterator<Item = &mut Track> {
         let nodes = self.nodes.iter_mut().flat_map(NodeTracks::all_mut);
-        nodes.chain(self.links.values_mut()).chain([
+        nodes.chain(self.links.all_mut()).chain([
             &mut self.stopped,
             &mut self.failing_bookings,
             &mut self.unlisted_down,
@@ -138,6 +128,7 @@ impl Tracks {
             let age = evidence.latency().max(of_leader).unwrap_or_default();
             tracks.cut_off.update_late(Key::CutOff(node), seen(&tracks.cut_off, isolation), age, now);
         }
+        tracks.review_own_links(node, diagnosis, now);
 
         // A blame that outlasts the absence of its node is one problem. It may have rested until the node was known to run.
         let is_blamed_in_absence =
@@ -245,63 +236,10 @@ impl Tracks {
         (tracks.slow.is_found() || !may_have_waited).then_some(Finding::Certain(Fault::Slow(latency)))
     }
 
-    /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.
-    fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Finding {
-        let finding = match diagnosis.isolation(node) {
-            Finding::Unknown if self.have_others_booked(node, diagnosis) => Finding::Present(Fault::CutOff),
-            finding => finding,
-        };
-        if !self.nodes[node].cut_off.is_found() {
-            self.end_isolation(node, now);
-            return finding;
-        }
-
-        let is_failing = |peer: &usize| diagnosis.failing_links.contains(&(node.min(*peer), node.max(*peer)));
-        let lost = self.lost_peers.entry(node).or_default();
-        lost.extend(diagnosis.witnesses().filter(is_failing));
-
-        // The link may be cut in one direction, which only its other end would show.
-        let works = |peer: &usize| {
-            let is_tested = diagnosis.reaches(*peer, node) || diagnosis.reaches(node, *peer);
-            let is_in_doubt = diagnosis.unproven_links.contains(&(node.min(*peer), node.max(*peer)));
-            is_tested && !is_in_doubt && diagnosis.evidence()[*peer].is_witness()
-        };
-        let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
-        if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
-    }
-
-    /// The cut of a single link has shown as an isolation because its other end was the leader. It counts for the link too, since the next
-    /// one may come under another leader. A node that keeps being cut off is unstable instead.
-    fn end_isolation(&mut self, node: usize, now: Timestamp) {
-        let lost = Vec::from_iter(self.lost_peers.remove(&node).unwrap_or_default());
-        let [peer] = lost[..] else { return };
-        let link = (node.min(peer), node.max(peer));
-        let isolations = self.nodes[node].cut_off.relapses;
-        if isolations.occurrences() > 0 && !isolations.recurs() && !self.links.get(&link).is_some_and(Track::is_found) {
-            self.links.entry(link).or_insert(Track::SEEN_ABSENT).count_cut(Key::Link(link.0, link.1), now);
-        }
-    }
-
-    /// Returns whether bookings show a majority beside a node, among peers that do not report one, as during an upgrade. A page has
-    /// that from the record.
-    fn have_others_booked(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
-        let claims = &diagnosis.peers.claims;
-        let is_untold = diagnosis.witnesses().any(|peer| claims[peer].quorum.is_none());
-        let has_booked = self.experience.sent_at.is_some_and(|at| at + SAME_ROUND >= claims[node].at);
-        is_untold && (has_booked || self.is_recorded(Key::CutOff(node)))
-    }
-
-    /// Returns whether the network may be why a node is cut off. Repaired links pass their tests before it has rejoined, and
-    /// those of a node that is starved of processor time pass every other one.
-    pub fn is_parted(&self, node: usize) -> bool {
-        let has_lost_peer = self.lost_peers.get(&node).is_some_and(|lost| !lost.is_empty());
-        self.nodes[node].cut_off.is_found() && (has_lost_peer || self.unsound_at.contains_key(&node))
-    }
-
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
     fn is_missed(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
-        let mut links = diagnosis.peers.missed_by(node).map(|peer| (node.min(peer), node.max(peer)));
-        links.any(|link| !self.is_cut(link) && !self.is_recorded(Key::Link(link.0, link.1)))
+        let mut links = diagnosis.peers.missed_by(node).map(|peer| link_between(node, peer));
+        links.any(|link| !self.links.is_cut(link) && !self.is_recorded(Key::Link(link.0, link.1)))
     }
 
     /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
@@ -322,87 +260,6 @@ impl Tracks {
 
         let was_unreachable = matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }));
         was_unreachable.then_some(Finding::Unknown)
-    }
-
-    fn is_cut(&self, link: (usize, usize)) -> bool {
-        self.links.get(&link).is_some_and(|track| track.problem().is_some())
-    }
-
-    /// Returns [`crate::Status::doubtful_links`].
-    pub fn doubtful_links(&self, diagnosis: &Diagnosis<'_>) -> BTreeSet<(usize, usize)> {
-        let lately_cut = diagnosis.unproven_links.iter().filter(|link| self.links.contains_key(link));
-        let left_open = self.left_open.iter().filter_map(|key| key.link());
-        let own = diagnosis.failing_links.iter().chain(lately_cut).copied();
-        sort::collect(own.chain(left_open).chain(self.cut_on_record()))
-    }
-
-    fn cut_on_record(&self) -> impl Iterator<Item = (usize, usize)> {
-        self.by_gateways.iter().flat_map(|recorded| recorded.problems.keys()).filter_map(|key| key.link())
-    }
-
-    /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
-    pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
-        // The links that a node loses when it is cut off are part of that problem. A cut that was known before stays.
-        let is_explained = |node: usize| self.nodes[node].cut_off.is_found() || diagnosis.may_have_frozen(node);
-        let is_own_problem =
-            |link: &(usize, usize)| self.is_cut(*link) || !(is_explained(link.0) || is_explained(link.1));
-        let mut cut: BTreeSet<_> = sort::collect(diagnosis.failing_links.iter().copied().filter(is_own_problem));
-
-        let is_hidden = |link: &(usize, usize)| {
-            let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
-            is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
-        };
-        let cut_on_record: Vec<_> = self.cut_on_record().collect();
-        cut.extend(cut_on_record.iter().copied().filter(is_hidden));
-
-        // A page that has opened since, or has slept, has to be told which links keep failing.
-        self.seen_to_recur.retain(|_, at| now.since(*at) < GATEWAY_FINDS_WITHIN + RECORD_ARRIVES_WITHIN);
-        let recorded = self.by_gateways.iter().flat_map(|recorded| &recorded.recurring_links);
-        cut.extend(recorded.filter(|link| !self.seen_to_recur.contains_key(link)));
-
-        for link in &cut {
-            self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
-        }
-
-        for (link, track) in &mut self.links {
-            let is_proven = diagnosis.have_reported(*link) && !diagnosis.unproven_links.contains(link);
-            // A link whose end is gone neither fails nor works.
-            let is_gone = |node: usize| {
-                self.nodes.get(node).is_some_and(|tracks| tracks.is_briefly_gone(&diagnosis.evidence()[node]))
-            };
-            if is_gone(link.0) || is_gone(link.1) {
-                track.relapses.prolong_if_recurring(now);
-                track.inherit();
-            }
-
-            let awaits_proof = (is_opening || track.may_go_on_unseen()) && !is_proven;
-            let is_unseen = awaits_proof || (self.by_gateways.is_none() && is_hidden(link));
-            let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
-            let is_one_way = diagnosis.failing_links.contains(link)
-                && (diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0));
-            let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
-            track.update(Key::Link(link.0, link.1), finding.certain_if(cut_on_record.contains(link)), now);
-            track.backdate(track.relapses.recurs_since());
-
-            // Not every link is tested, so a cut may show only when a failure elsewhere changes who tests whom.
-            let has_passed =
-                |test| self.passing.get(&test).is_some_and(|(from, to)| to.since(*from) >= TESTS_ITSELF_WITHIN);
-            let has_begun_to_fail = |test| diagnosis.failing_tests.contains(&test) && has_passed(test);
-            if !has_begun_to_fail(*link) && !has_begun_to_fail((link.1, link.0)) {
-                track.doubt_beginning(now);
-            }
-        }
-        self.links.retain(|_, track| track.is_recent());
-        let recurring = self.links.iter().filter(|(_, track)| track.relapses.recurs());
-        self.seen_to_recur.extend(recurring.map(|(link, _)| (*link, now)));
-        for test in diagnosis.passing_tests() {
-            self.passing.entry(test).or_insert((now, now)).1 = now;
-        }
-        self.passing.retain(|_, (_, last)| now.since(*last) < CUT_SHOWS_WITHIN);
-
-        let cut_off = (0..self.nodes.len()).filter(|node| self.nodes[*node].cut_off.is_found());
-        self.unsound_at.extend(cut_off.filter(|node| !diagnosis.has_sound_links(*node)).map(|node| (node, now)));
-        self.unsound_at.retain(|_, at| now.since(*at) < ANSWERS_WITHIN);
     }
 }
 

@@ -6,6 +6,7 @@ use failover::Timestamp;
 
 use super::Monitor;
 use crate::policy::RECURS_FROM;
+use crate::problem::link_between;
 use crate::relapses::Relapses;
 use crate::track::Track;
 use crate::{Charge, Ground, Key, Trouble};
@@ -21,7 +22,7 @@ impl Monitor {
                 charges.push(Charge { node, ground: Ground::Ongoing, at: self.lookout.now });
             }
         }
-        for (&(node, peer), track) in &self.tracks.links {
+        for ((node, peer), track) in self.tracks.links.iter() {
             charges.extend(as_charges(track.relapses, node, Ground::CutFrom(peer)));
         }
         charges
@@ -31,10 +32,7 @@ impl Monitor {
     pub fn resume_charge(&mut self, Charge { node, ground, at }: Charge) {
         match ground {
             Ground::Relapse(trouble) => self.tracks.nodes[node][trouble].begin(at, at),
-            Ground::CutFrom(peer) => {
-                let (one, other) = (node.min(peer), node.max(peer));
-                self.tracks.links.entry((one, other)).or_default().count_cut(Key::Link(one, other), at);
-            }
+            Ground::CutFrom(peer) => self.tracks.links.resume_cut(link_between(node, peer), at),
             Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
             _ => {}
         }
@@ -43,8 +41,8 @@ impl Monitor {
     /// Allows for a problem that was going on when an earlier run ended, until this one would have found it again.
     pub fn resume_problem(&mut self, key: Key) {
         self.tracks.left_open.insert(key);
-        if let Some(track) = key.link().and_then(|link| self.tracks.links.get_mut(&link)) {
-            track.inherit();
+        if let Some(link) = key.link() {
+            self.tracks.links.inherit(link);
         }
     }
 

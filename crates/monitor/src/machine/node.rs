@@ -82,7 +82,7 @@ impl Monitor {
             is_surely_missed: diagnosis.peers.is_surely_missed(node),
             is_in_quorum: diagnosis.is_in_quorum(node).filter(|_| !evidence.is_hidden_by_limiter()),
             is_followed: diagnosis.peers.is_followed(node),
-            is_parted: self.tracks.is_parted(node),
+            is_parted: self.tracks.nodes[node].is_parted(),
             reports_quorum: evidence.claim(node).quorum.is_some(),
             is_unusable_somewhere: self
                 .tracks

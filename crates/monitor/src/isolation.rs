@@ -1,0 +1,86 @@
+//! A node that is cut off from the majority: which links it has lost, and when it has rejoined.
+
+use std::collections::BTreeSet;
+use std::mem::take;
+
+use failover::Timestamp;
+
+use crate::diagnosis::Diagnosis;
+use crate::node_tracks::NodeTracks;
+use crate::policy::{ANSWERS_WITHIN, SAME_ROUND};
+use crate::problem::link_between;
+use crate::track::Finding;
+use crate::tracks::Tracks;
+use crate::{Fault, Key};
+
+/// What is remembered of a node while it is cut off.
+#[derive(Clone, Debug, Default)]
+pub struct Isolation {
+    /// The peers to which its links have failed since then.
+    lost_peers: BTreeSet<usize>,
+    /// When its links were last not known to work, if that was a moment ago.
+    unsound_at: Option<Timestamp>,
+}
+
+impl NodeTracks {
+    /// Returns whether the network may be why it is cut off. Repaired links pass their tests before it has rejoined, and
+    /// those of a node that is starved of processor time pass every other one.
+    pub fn is_parted(&self) -> bool {
+        self.cut_off.is_found() && (!self.isolation.lost_peers.is_empty() || self.isolation.unsound_at.is_some())
+    }
+
+    /// Call it after `cut_off` has been updated.
+    pub fn review_own_links(&mut self, node: usize, diagnosis: &Diagnosis<'_>, now: Timestamp) {
+        if self.cut_off.is_found() && !diagnosis.has_sound_links(node) {
+            self.isolation.unsound_at = Some(now);
+        }
+        self.isolation.unsound_at.take_if(|at| now.since(*at) >= ANSWERS_WITHIN);
+    }
+}
+
+impl Tracks {
+    /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.
+    pub fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Finding {
+        let finding = match diagnosis.isolation(node) {
+            Finding::Unknown if self.have_others_booked(node, diagnosis) => Finding::Present(Fault::CutOff),
+            finding => finding,
+        };
+        if !self.nodes[node].cut_off.is_found() {
+            self.end_isolation(node, now);
+            return finding;
+        }
+
+        let is_failing = |peer: &usize| diagnosis.failing_links.contains(&link_between(node, *peer));
+        let lost = &mut self.nodes[node].isolation.lost_peers;
+        lost.extend(diagnosis.witnesses().filter(is_failing));
+
+        // The link may be cut in one direction, which only its other end would show.
+        let works = |peer: &usize| {
+            let is_tested = diagnosis.reaches(*peer, node) || diagnosis.reaches(node, *peer);
+            let is_in_doubt = diagnosis.unproven_links.contains(&link_between(node, *peer));
+            is_tested && !is_in_doubt && diagnosis.evidence()[*peer].is_witness()
+        };
+        let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
+        if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
+    }
+
+    /// The cut of a single link has shown as an isolation because its other end was the leader. It counts for the link too, since the next
+    /// one may come under another leader. A node that keeps being cut off is unstable instead.
+    fn end_isolation(&mut self, node: usize, now: Timestamp) {
+        let lost = Vec::from_iter(take(&mut self.nodes[node].isolation.lost_peers));
+        let [peer] = lost[..] else { return };
+        let isolations = self.nodes[node].cut_off.relapses;
+        if isolations.occurrences() > 0 && !isolations.recurs() {
+            self.links.count_disguised_cut(link_between(node, peer), now);
+        }
+    }
+
+    /// Returns whether bookings show a majority beside a node, among peers that do not report one, as during an upgrade. A page has
+    /// that from the record.
+    fn have_others_booked(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let claims = &diagnosis.peers.claims;
+        let is_untold = diagnosis.witnesses().any(|peer| claims[peer].quorum.is_none());
+        let has_booked = self.experience.sent_at.is_some_and(|at| at + SAME_ROUND >= claims[node].at);
+        is_untold && (has_booked || self.is_recorded(Key::CutOff(node)))
+    }
+}
