@@ -19,6 +19,7 @@
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `merge` | what follows from the records of all gateways |
 //! | `refutation` | what the checks of one say against the record of another |
+//! | `vouching` | when they say nothing against a node's instability |
 //! | `history` | that, together with the incidents of the browser |
 //! | `successes` | when travellers were served during an entry, by all records |
 //! | `lockout` | when travellers were turned away at one gateway, and nobody booked at any |
@@ -51,6 +52,7 @@ mod resumption;
 mod spans;
 mod successes;
 mod timeline;
+mod vouching;
 mod witness;
 
 pub use cause::{cause_of, reason_of};

@@ -2,22 +2,19 @@
 //!
 //! A gateway refutes an entry by not having it, but only for the times in which it would have found the problem.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::Topic;
+use crate::vouching::{Count, RELAPSE_COUNTS_FOR_MS, Vouching};
 use crate::witness::{FINDS_ALL_WITHIN_MS, QUICK_RESTART_MS, Witness, widened};
 use crate::{Incident, Kind, OPEN, RESUMED_WITHIN_MS, Spans};
 
-const SHORTEST_REFUTATION_MS: u64 = 2_000;
+pub(crate) const SHORTEST_REFUTATION_MS: u64 = 2_000;
 /// The steady clocks of two machines drift apart by less than this share of the time.
 const DRIFTS_BY_ONE_IN: u64 = 1_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
-/// A gateway that has wrongly missed a node for this long may have overlooked a relapse.
-const RELAPSE_HIDES_IN_MS: u64 = 6_000;
-const RELAPSE_COUNTS_FOR_MS: u64 = monitor::STABLE_AFTER.as_millis() as u64;
 
 /// Returns when a gateway has recorded a topic, and no other knows better.
 pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
@@ -26,37 +23,22 @@ pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
     let mut of_present_runs = BTreeMap::new();
-    let really_down = LazyCell::new(|| unrefuted_times(&(Kind::Down, topic.1.clone()), witnesses));
-    let really_stopped = LazyCell::new(|| unrefuted_times(&(Kind::Stopped, Vec::new()), witnesses));
-    let refuted_in = |claim: Claim<'_>| {
-        let in_doubt = |witness: &Witness| {
-            let mut times = Vec::new();
-            if topic.0 == Kind::Unstable {
-                times.extend(witness.was_parted_with(&topic.1, claim.counted_from, &really_stopped));
-            }
-            if claim.may_be_miscounted {
-                times.extend(witness.may_have_miscounted(&topic.1, claim.counted_from, &really_down));
-            }
-            times.into_iter().collect()
-        };
-        refutations(topic, claim, witnesses, in_doubt)
-    };
+    let vouching = Vouching::new(topic, witnesses);
+    let refuted_in = |claim: Claim<'_>| refutations(topic, claim, witnesses, &vouching);
     for witness in witnesses {
         for account in witness.incidents_of(topic).iter().filter(|one| !one.is_refuted) {
-            let may_be_miscounted =
-                account.kind == Kind::Unstable && !witness.has_kept_losing_way(account, &really_down);
-            let claim = Claim { may_be_miscounted, ..Claim::of(account) };
+            let claim = || Claim::of(account, vouching.count_behind(account, witness));
             if has_met_travellers(account, witnesses) {
                 seen.push(account.span());
             } else if account.is_time_uncertain {
-                let claim = Claim { is_lasting: true, ..claim };
+                let claim = Claim { is_lasting: true, ..claim() };
                 let is_refuted = witness
                     .possible_time_of(account)
                     .is_some_and(|time| of_present_runs.entry(claim).or_insert_with(|| refuted_in(claim)).covers(time));
                 seen.extend((!is_refuted).then(|| account.span()));
             } else if account.kind != Kind::FailingBookings {
                 // No check shows failing bookings, so they have only the times of their lockouts.
-                groups.entry(claim).or_default().extend(witness.counted(topic, account.span()));
+                groups.entry(claim()).or_default().extend(witness.counted(topic, account.span()));
             }
         }
     }
@@ -99,11 +81,12 @@ fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
     }
 }
 
-/// Returns when any gateway knows better than one that has recorded `topic`, apart from the times in which its word is `in_doubt`.
-fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], in_doubt: impl Fn(&Witness) -> Spans) -> Spans {
+/// Returns when any gateway knows better than one that has recorded `topic`.
+fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], vouching: &Vouching<'_>) -> Spans {
     // Only a gateway that reaches a node records that another one does not.
     let with_sight: Spans =
         witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
+    let in_doubt = |witness: &Witness| claim.count.map(|count| vouching.in_doubt(witness, count)).unwrap_or_default();
     let of_witness = |witness: &Witness| witness.refutes(topic, claim, &with_sight).without(&in_doubt(witness));
     let all: Spans = witnesses.iter().flat_map(of_witness).collect();
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
@@ -117,22 +100,13 @@ struct Claim<'a> {
     missed: &'a [String],
     is_lasting: bool,
     is_probed: bool,
-    /// A gateway that has begun to watch later has not counted the first relapses.
-    counted_from: u64,
-    /// Of an instability: it may rest on relapses that another gateway has overlooked.
-    may_be_miscounted: bool,
+    /// Of an instability: the relapses behind it.
+    count: Option<Count>,
 }
 
 impl<'a> Claim<'a> {
-    fn of(account: &'a Incident) -> Self {
-        let counted_from = if account.kind == Kind::Unstable { account.began } else { OPEN };
-        Self {
-            missed: &account.subject,
-            is_lasting: account.is_open(),
-            is_probed: account.is_probed,
-            counted_from,
-            may_be_miscounted: false,
-        }
+    fn of(account: &'a Incident, count: Option<Count>) -> Self {
+        Self { missed: &account.subject, is_lasting: account.is_open(), is_probed: account.is_probed, count }
     }
 }
 
@@ -157,19 +131,11 @@ impl Witness {
         of_travellers.overlaps(incident.began.saturating_sub(RELAPSE_COUNTS_FOR_MS)..incident.span().end)
     }
 
-    /// Returns whether its own way to a node explains an instability: it has kept missing the node, and never while that was
-    /// `really_down`.
-    fn has_kept_losing_way(&self, instability: &Incident, really_down: &Spans) -> bool {
-        let time = widened(instability.span());
-        let topics = Kind::ABSENCES.map(|kind| (kind, instability.subject.clone()));
-        let absences: Spans = topics.iter().flat_map(|topic| self.times_of(topic)).collect();
-        absences.within(time.clone()).count() >= monitor::RECURS_FROM as usize && !really_down.overlaps(time)
-    }
-
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. The times
     /// `with_sight` are those in which any gateway has reached a node.
     fn refutes(&self, topic: &Topic, claim: Claim<'_>, with_sight: &Spans) -> Spans {
-        let Claim { missed, is_lasting, is_probed, counted_from, .. } = claim;
+        let Claim { missed, is_lasting, is_probed, count } = claim;
+        let counted_from = count.map_or(OPEN, |count| count.from);
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
@@ -181,7 +147,7 @@ impl Witness {
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // Its gateway has not heard the node itself say so.
             Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
-            // One that has seen the node go down has counted that too, unless it `may_have_miscounted`.
+            // One that has seen the node go down has counted that too, apart from the times in `vouching`.
             Kind::Unstable => &[Kind::Unreachable],
             // The nodes themselves say so, or only the gateway that people use sees it.
             _ => return Spans::default(),
@@ -239,39 +205,6 @@ impl Witness {
         let only_here = topics.iter().flat_map(|topic| self.incidents_of(topic)).filter(|one| one.is_probed);
         let astray = self.times_of(&(Kind::Misconfigured, nodes.to_vec()));
         outdated.chain(only_here.map(Incident::span)).chain(astray).collect()
-    }
-
-    /// Returns when it cannot vouch for a node that has relapsed, by another gateway, since `counted_from`. It has seen the node down
-    /// within the last minute, and may have overlooked a relapse: in a pause, or by missing the node while it was not `really_down`.
-    fn may_have_miscounted(&self, nodes: &[String], counted_from: u64, really_down: &Spans) -> Vec<Range<u64>> {
-        let is_in_doubt = |time: &Range<u64>| {
-            let has_paused = self.pauses().any(|pause| pause.end > counted_from && pause.start < time.end);
-            let so_far = Spans::from_iter(std::iter::once(time.start..time.end.min(self.heard_at)));
-            has_paused || so_far.without(really_down).total_ms() >= RELAPSE_HIDES_IN_MS
-        };
-        let outages = self.times_of(&(Kind::Down, nodes.to_vec()));
-        outages.filter(is_in_doubt).map(|time| self.with_its_minute(time)).collect()
-    }
-
-    /// Returns when it cannot vouch for a node with which it has been on the smaller side of a partition since `counted_from`. It has
-    /// reached the node, and had a stop while bookings were not `really_stopped`.
-    fn was_parted_with(&self, nodes: &[String], counted_from: u64, really_stopped: &Spans) -> Vec<Range<u64>> {
-        let is_parted = |stop: &&Incident| {
-            let so_far = Spans::from_iter(std::iter::once(stop.began..stop.span().end.min(self.heard_at)));
-            let misses_only_others = !stop.subject.is_empty() && !nodes.iter().any(|node| stop.subject.contains(node));
-            misses_only_others
-                && stop.span().end > counted_from
-                && so_far.without(really_stopped).total_ms() >= SHORTEST_REFUTATION_MS
-        };
-        let stops = self.incidents_of(&(Kind::Stopped, Vec::new()));
-        stops.iter().filter(is_parted).map(|stop| self.with_its_minute(stop.span())).collect()
-    }
-
-    /// Returns the time of a relapse together with that for which it counts.
-    fn with_its_minute(&self, time: Range<u64>) -> Range<u64> {
-        // A refutation that begins in the future would end an open incident now.
-        let end = time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
-        time.start..if end > self.heard_at { OPEN } else { end }
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has

@@ -1,0 +1,87 @@
+//! When one gateway finds a node unstable, and another does not.
+
+use super::*;
+
+#[test]
+fn a_node_that_keeps_failing_calls_is_unstable_although_only_the_gateway_of_those_calls_sees_that() {
+    let used = gateway(&[(Watched, 1, NOW), (FailingCalls, 100, 120), (Unstable, 100, 200)]);
+    assert!(facts(&[&used, &gateway(&[(Watched, 1, NOW)])]).contains(&(Unstable, 100, 200)));
+}
+
+/// Regression test: the entry that a gateway continued after its restart had no failing calls of its own, and was refuted.
+#[test]
+fn a_node_stays_unstable_for_its_failed_calls_over_a_restart_of_their_gateway() {
+    let used = gateway(&[(Watched, 1, 130), (FailingCalls, 100, 120), (Watched, 132, NOW), (Unstable, 132, 180)]);
+    assert!(facts(&[&used, &gateway(&[(Watched, 1, NOW)])]).contains(&(Unstable, 132, 180)));
+}
+
+/// Regression test: a gateway that had slept through one of three crashes overruled the one that had seen all.
+#[test]
+fn a_gateway_that_has_paused_does_not_refute_that_a_node_is_unstable_within_a_minute_of_missing_it() {
+    let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 236)]);
+    let rebooted = gateway(&[(Watched, 1, 130), (Down, 100, 104), (Watched, 144, NOW), (Down, 172, 176)]);
+    assert!(facts(&[&watchful, &rebooted]).contains(&(Unstable, 172, 236)));
+
+    let watchful = gateway(&[(Watched, 1, NOW), (Unstable, NOW - 90, NOW)]);
+    let all = history(&[
+        &watchful,
+        &gateway(&[(Watched, 1, NOW - 60), (Watched, NOW - 45, NOW), (Down, NOW - 18, NOW - 14)]),
+    ]);
+    assert!(all.open().any(|one| one.kind == Unstable));
+}
+
+/// Regression test: the line between two sites kept failing, and the node at the smaller one was counted on.
+#[test]
+fn a_gateway_that_was_parted_from_the_majority_together_with_a_node_does_not_refute_that_it_is_unstable() {
+    let thrice = |kind| [100, 120, 140].map(|began| (kind, began, began + 12));
+    let with_stops_without = |facts: &[Fact], missed: &[usize]| {
+        let mut page = of_three_nodes(page(facts, 0));
+        page.ended.iter_mut().filter(|entry| entry.kind == Stopped).for_each(|stop| stop.nodes = missed.to_vec());
+        let mut replica = Replica::default();
+        load(&mut replica, page, NOW, 0);
+        replica
+    };
+    let larger = [&[(Watched, 1, NOW), (Leader, 1, NOW), (Unstable, 100, 212)], &thrice(Down)[..]].concat();
+    let smaller = [&[(Watched, 1, NOW)], &thrice(Stopped)[..]].concat();
+
+    for (missed, is_unstable) in [(&[0, 2][..], true), (&[0, 1, 2], false)] {
+        let facts = facts(&[&with_stops_without(&larger, &[]), &with_stops_without(&smaller, missed)]);
+        assert_eq!(facts.contains(&(Unstable, 100, 212)), is_unstable, "{facts:?}");
+    }
+}
+
+/// Regression test: the node was sound, and one of the two gateways had reached it at any time.
+#[test]
+fn a_gateway_that_has_once_lost_its_way_to_a_node_still_refutes_one_that_keeps_losing_its_own() {
+    let flapping =
+        gateway(&[(Watched, 1, NOW), (Down, 100, 104), (Down, 120, 124), (Down, 140, 144), (Unstable, 100, 204)]);
+    let facts = facts(&[&flapping, &gateway(&[(Watched, 1, NOW), (Down, 160, 171)])]);
+    assert!(facts.iter().all(|fact| fact.0 != Unstable), "{facts:?}");
+}
+
+/// Regression test: with a backend that gives no reports, a gateway without a route takes the node for dead.
+#[test]
+fn a_gateway_that_misses_a_node_while_another_reaches_it_does_not_refute_that_it_is_unstable() {
+    let watchful =
+        gateway(&[(Watched, 1, NOW), (Down, 100, 104), (Down, 120, 124), (Down, 140, 144), (Unstable, 100, 204)]);
+    assert!(facts(&[&watchful, &gateway(&[(Watched, 1, NOW), (Down, 90, 300)])]).contains(&(Unstable, 100, 204)));
+}
+
+#[test]
+fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
+    let all = [&gateway(&[(Watched, 1, NOW), (Unstable, 100, 300)]), &gateway(&[(Watched, 150, NOW)])];
+    assert_eq!(facts(&all), [(Unstable, 100, 300)]);
+}
+
+/// Regression test: a sound node became "unstable" with the restart of the gateway that had always reached it.
+#[test]
+fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_three_minutes_after_a_long_one() {
+    let flapping = gateway(&[(Watched, 1, NOW), (Unstable, 100, NOW)]);
+    let after_pause_until = |second| {
+        let all = facts(&[&flapping, &gateway(&[(Watched, 1, 150), (Watched, second, NOW)])]);
+        all.into_iter().filter(|fact| fact.0 == Unstable).collect::<Vec<_>>()
+    };
+
+    assert_eq!(after_pause_until(160), [(Unstable, 150, 160)]);
+    assert_eq!(after_pause_until(300), [(Unstable, 150, 480)]);
+}
