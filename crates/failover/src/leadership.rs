@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::Failover;
 use super::ids::NodeId;
 use super::journal::JournalEvent;
+use super::outcome::{FailureReason, Outcome};
 use super::report::{HealthReport, Role};
 use super::time::Timestamp;
 
@@ -28,11 +29,13 @@ impl Leadership {
     }
 
     /// Records that a write to `node` ended without saying whether it was applied.
-    pub fn write_unconfirmed(&mut self, node: NodeId) {
-        if self.last_writer == Some(node) {
-            // It led a moment ago, so the write itself may be at fault.
-            self.last_writer = None;
-        } else {
+    pub fn write_unconfirmed(&mut self, node: NodeId, outcome: &Outcome, may_run_twice: bool) {
+        // If it led a moment ago, the write itself may be at fault. But a leader that is cut off lets writes hang, and a second try
+        // there would lose another one that cannot be repeated.
+        let has_hung = *outcome == Outcome::Failure { reason: FailureReason::TimedOut };
+        let gets_second_try = self.last_writer == Some(node) && (may_run_twice || !has_hung);
+        self.forget_writer(node);
+        if !gets_second_try {
             self.unconfirmed.retain(|other| *other != node);
             self.unconfirmed.push(node);
         }

@@ -130,11 +130,7 @@ impl Failover {
         self.attribute_outcome(&mut call, &attempt, outcome, now);
 
         if call.spec.target == Target::Leader && attempt.class == Class::Write && outcome.leaves_write_unconfirmed() {
-            // A leader that is cut off lets writes hang. A second try there would lose another one that cannot be repeated.
-            if *outcome == (Outcome::Failure { reason: FailureReason::TimedOut }) && !call.may_run_twice() {
-                self.leadership.forget_writer(attempt.node);
-            }
-            self.leadership.write_unconfirmed(attempt.node);
+            self.leadership.write_unconfirmed(attempt.node, outcome, call.may_run_twice());
         }
         if *outcome == NETWORK_ERROR && attempt.transfer.is_some() {
             call.findings.was_truncated = true;
