@@ -5,6 +5,7 @@ use monitor::{Contact, Failing, Fault, Key, NodeStatus, Observation, Recorded, R
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
 use crate::page::{Page, recorded};
+use crate::relapses::relapse;
 use crate::rules::after;
 use crate::witnesses::calm_page;
 
@@ -195,14 +196,6 @@ fn requests_that_only_this_page_loses_make_a_node_unstable_only_without_a_gatewa
     }
 }
 
-/// Lets a defect of node 2 come and go so many times.
-fn relapse(page: &mut Page, defect: Defect, times: usize) {
-    for defects in [vec![(2, defect)], vec![]].into_iter().cycle().take(2 * times) {
-        page.cluster.defects = defects;
-        page.pass(12);
-    }
-}
-
 fn change_network(page: &mut Page) {
     for sight in [Sight::Offline { has_network: false }, Sight::Clear] {
         page.sight = sight;
@@ -220,7 +213,7 @@ fn a_page_that_was_offline_for_a_moment_still_knows_what_keeps_failing() {
     ];
     for ((defect, key), was_patchy) in cases.into_iter().flat_map(|case| [(case, false), (case, true)]) {
         let mut page = calm_page();
-        relapse(&mut page, defect, 3);
+        relapse(&mut page, (2, defect), 3);
         for _ in 0..3 {
             page.losing = if was_patchy { vec![0, 1, 2] } else { Vec::new() };
             page.pass(4);
@@ -237,9 +230,9 @@ fn a_page_that_was_offline_for_a_moment_still_knows_what_keeps_failing() {
 fn a_page_that_was_offline_for_a_moment_counts_on_what_the_nodes_have_reported() {
     for (defect, key) in [(Defect::Isolated, Key::Unstable(2)), (Defect::CutFrom(1), Key::Link(1, 2))] {
         let mut page = calm_page();
-        relapse(&mut page, defect, 2);
+        relapse(&mut page, (2, defect), 2);
         change_network(&mut page);
-        relapse(&mut page, defect, 1);
+        relapse(&mut page, (2, defect), 1);
         page.pass(15);
         assert!(page.status().problem(key).is_some(), "{defect:?}");
     }
@@ -249,9 +242,9 @@ fn a_page_that_was_offline_for_a_moment_counts_on_what_the_nodes_have_reported()
 #[test]
 fn a_page_that_has_slept_learns_from_the_gateways_that_a_link_has_kept_failing() {
     let mut page = after(0, &[]);
-    relapse(&mut page, Defect::CutFrom(1), 3);
+    relapse(&mut page, (2, Defect::CutFrom(1)), 3);
     page.sight = Sight::Paused;
-    relapse(&mut page, Defect::CutFrom(1), 3);
+    relapse(&mut page, (2, Defect::CutFrom(1)), 3);
     page.sight = Sight::Clear;
     page.pass(8);
     assert_eq!((page.status().problem(Key::Link(1, 2)).is_some(), page.status().may_fail()), (true, Some(0)));
@@ -261,9 +254,9 @@ fn a_page_that_has_slept_learns_from_the_gateways_that_a_link_has_kept_failing()
 #[test]
 fn a_page_that_was_offline_for_a_moment_counts_on_the_crashes_that_it_had_confirmed() {
     let mut page = calm_page();
-    relapse(&mut page, Defect::Killed, 2);
+    relapse(&mut page, (2, Defect::Killed), 2);
     change_network(&mut page);
     page.pass(8);
-    relapse(&mut page, Defect::Killed, 1);
+    relapse(&mut page, (2, Defect::Killed), 1);
     assert!(page.status().problem(Key::Unstable(2)).is_some());
 }

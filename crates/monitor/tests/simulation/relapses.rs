@@ -19,7 +19,8 @@ fn pass_with(page: &mut Page, defects: &[(usize, Defect)], seconds: u64) {
     page.pass(seconds);
 }
 
-fn relapse(page: &mut Page, defect: (usize, Defect), times: usize) {
+/// Lets a defect come and go so many times.
+pub fn relapse(page: &mut Page, defect: (usize, Defect), times: usize) {
     for _ in 0..times {
         pass_with(page, &[defect], 16);
         pass_with(page, &[], 8);
