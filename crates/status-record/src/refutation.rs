@@ -87,10 +87,15 @@ fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], vouching:
     let with_sight: Spans =
         witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
     let in_doubt = |witness: &Witness| claim.count.map(|count| vouching.in_doubt(witness, count)).unwrap_or_default();
-    let of_witness = |witness: &Witness| witness.refutes(topic, claim, &with_sight).without(&in_doubt(witness));
-    let all: Spans = witnesses.iter().flat_map(of_witness).collect();
+    let mut all = Vec::new();
+    for witness in witnesses {
+        let refuted = witness.refutes(topic, claim, &with_sight).without(&in_doubt(witness));
+        // A refutation that begins in the future would end an open incident now.
+        all.extend(refuted.into_iter().filter(|span| span.start <= witness.heard_at));
+    }
+
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
-    all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
+    Spans::from_iter(all).iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
 
 /// What it depends on, besides its topic, when an account of an incident is refuted.

@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::incident::Topic;
 use crate::refutation::{SHORTEST_REFUTATION_MS, unrefuted_times};
 use crate::witness::{Witness, widened};
-use crate::{Incident, Kind, OPEN, Spans};
+use crate::{Incident, Kind, Spans};
 
 /// A gateway that has wrongly missed a node for this long may have overlooked a relapse.
 const RELAPSE_HIDES_IN_MS: u64 = 6_000;
@@ -49,13 +49,13 @@ impl<'a> Vouching<'a> {
         Some(Count { from: account.began, is_of_own_way: has_kept_missing && !self.really_down().overlaps(time) })
     }
 
-    /// Returns when a witness cannot vouch against this `count` of another.
+    /// Returns when a witness cannot vouch against this `count` of another: in a relapse, and for as long as that counts.
     pub fn in_doubt(&self, witness: &Witness, count: Count) -> Spans {
         let mut times = self.partings(witness, count);
         if !count.is_of_own_way {
             times.extend(self.doubtful_outages(witness, count));
         }
-        times.into_iter().map(|time| witness.with_its_minute(time)).collect()
+        times.into_iter().map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
     }
 
     /// Returns the times in which a witness has been on the smaller side of a partition with the node. It has reached the node, and had
@@ -94,12 +94,5 @@ impl Witness {
     /// Returns for how much of this `time`, as far as it has passed, it has recorded something that was not `really` so.
     fn mistaken_ms(&self, time: Range<u64>, really: &Spans) -> u64 {
         Spans::from_iter(once(time.start..time.end.min(self.heard_at))).without(really).total_ms()
-    }
-
-    /// Returns the time of a relapse together with that for which it counts.
-    fn with_its_minute(&self, time: Range<u64>) -> Range<u64> {
-        // A refutation that begins in the future would end an open incident now.
-        let end = time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
-        time.start..if end > self.heard_at { OPEN } else { end }
     }
 }

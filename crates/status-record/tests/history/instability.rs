@@ -85,3 +85,11 @@ fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_thr
     assert_eq!(after_pause_until(160), [(Unstable, 150, 160)]);
     assert_eq!(after_pause_until(300), [(Unstable, 150, 480)]);
 }
+
+/// Regression test: the incident had an end in the future, at which that gateway would have known better, and so was over at once.
+#[test]
+fn a_node_is_still_unstable_while_a_gateway_that_has_just_started_has_yet_to_count_its_relapses() {
+    let flapping = gateway(&[(Watched, 1, NOW), (Unstable, 100, NOW)]);
+    let started = gateway(&[(Watched, NOW - 30, NOW)]);
+    assert!(history(&[&flapping, &started]).open().any(|one| one.kind == Unstable));
+}
