@@ -184,13 +184,16 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether a node that is lost goes on leading, while no booking can get to it. No maintenance plans that.
     pub fn keeps_bookings_out(&self, node: usize) -> bool {
-        match self.absence(node) {
-            Finding::Present(Fault::UnreachableLeader) => true,
-            Finding::Present(Fault::Unreachable { .. }) => {
-                self.peers.is_followed(node) && !self.witnesses().any(|other| self.may_pass_bookings_on(other))
-            }
+        let is_out_of_reach = match self.absence(node) {
+            Finding::Present(Fault::UnreachableLeader) => return true,
+            Finding::Present(Fault::Unreachable { .. }) => true,
+            // It seems to have restarted whenever its peers' tests are newer than its last check.
+            Finding::Unknown => self.nodes[node].contact() == Contact::Lost && self.may_have_restarted(node),
             _ => false,
-        }
+        };
+        is_out_of_reach
+            && self.peers.is_followed(node)
+            && !self.witnesses().any(|other| self.may_pass_bookings_on(other))
     }
 
     /// Terms go back with a restore, so an old word gives way to a leader with a majority.

@@ -1,14 +1,16 @@
 //! Clusters in which not every follower forwards bookings to the leader. Node 0 leads.
 
-use failover::{FailureReason, Timestamp};
-use monitor::{Bookings, Key, Member, Observation, Obstacle, Pace, ReadOutcome, Remainder, Remedy};
+use failover::{Duration, FailureReason, Timestamp};
+use monitor::{
+    Bookings, Key, Member, Observation, Obstacle, Pace, PeerReport, PeerTest, ReadOutcome, Remainder, Remedy, Reply,
+};
 
 use crate::cases::with;
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect, LUCKY};
 use crate::gateway::Gateway;
 use crate::ledger::{failing, second};
-use crate::observer::Observer;
+use crate::observer::{Observer, REFUSED};
 use crate::page::Page;
 use crate::rules::after;
 
@@ -427,4 +429,25 @@ fn a_node_that_has_just_had_the_same_problem_twice_is_a_bad_successor_for_a_minu
 
     page.pass(60);
     assert!(page.status().bad_successors_of(0).is_empty());
+}
+
+/// Regression test: "Bookings may be about to resume" came and went, whenever a report had arrived between two checks.
+#[test]
+fn a_stop_is_not_ending_because_the_followers_have_reached_their_leader_since_it_last_refused_a_check() {
+    let mut observer = Observer::settled();
+    observer.nodes[0].failure = REFUSED;
+    let mut remedies_after_tests = |ahead_ms: u64| {
+        let at = observer.now + Duration::from_millis(ahead_ms);
+        let tests = vec![PeerTest { peer: 0, passed: Some(true), is_own: true, at }];
+        let report =
+            PeerReport { leader: Some(0), forwards_writes: Some(false), size: 3, tests, ..PeerReport::default() };
+        let report = PeerReport { term: Some(1), quorum: Some(true), ..report };
+        observer.nodes[1..].iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
+        observer.pass(1);
+        (observer.status().bookings, observer.remedies())
+    };
+
+    let lasting = (0..15).map(|_| remedies_after_tests(900)).last();
+    assert_eq!(lasting, Some((Bookings::No, vec![(Remedy::RepairLink, vec![0])])));
+    assert_eq!(Some(remedies_after_tests(1_100)), lasting);
 }
