@@ -5,11 +5,11 @@
 
 use std::ops::{Index, IndexMut};
 
-use failover::Timestamp;
+use failover::{Duration, Timestamp};
 
 use crate::evidence::Evidence;
 use crate::node_tracks::NodeTracks;
-use crate::policy::RECURS_FROM;
+use crate::policy::{RECURS_FROM, STABLE_AFTER};
 use crate::relapses::Relapses;
 use crate::track::{Finding, Track};
 use crate::tracks::Tracks;
@@ -73,7 +73,7 @@ impl NodeTracks {
         self[Trouble::Error] = Relapses::NONE;
     }
 
-    fn review_relapses(&mut self, evidence: &Evidence, now: Timestamp) {
+    fn review_relapses(&mut self, evidence: &Evidence, is_stopped: bool, now: Timestamp) {
         self[Trouble::Error].review(now);
         if evidence.is_vouched_for_by_gateway() {
             self[Trouble::Error] = Relapses::NONE;
@@ -88,9 +88,9 @@ impl NodeTracks {
         }
 
         // A node earns trust only while it is well. A problem that lasts is one of its own, after which the count begins anew.
+        // Its relapse may show only as a stop, if the majority needs it.
         let is_gone = self.is_briefly_gone(evidence);
-        let Self { cut_off, failing_calls, lagging, slow, .. } = self;
-        let is_unwell = [cut_off, failing_calls, lagging, slow].iter().any(|track| track.is_new_problem());
+        let is_unwell = is_stopped || self.while_answering_mut().iter().any(|track| track.is_new_problem());
         for trouble in Trouble::ALL {
             let is_hidden = is_gone && (trouble != Trouble::Absent || evidence.is_planned());
             if is_hidden || (is_unwell && !self.track_of(trouble).is_some_and(Track::is_found)) {
@@ -130,7 +130,7 @@ impl Tracks {
     /// Follows which nodes are unstable, after their other problems have been updated.
     pub fn update_instability(&mut self, nodes: &[Evidence], now: Timestamp) {
         for (tracks, evidence) in self.nodes.iter_mut().zip(nodes) {
-            tracks.review_relapses(evidence, now);
+            tracks.review_relapses(evidence, self.stopped.is_found(), now);
         }
         self.share_errors(nodes);
 
@@ -162,6 +162,14 @@ impl Tracks {
         }
     }
 
+    /// Allows for relapses in a `pause` of the observer. After a longer one than they count for, it begins anew like one that opens.
+    pub fn allow_for_pause(&mut self, pause: Duration) {
+        if pause < STABLE_AFTER {
+            self.of_cluster_mut().for_each(|track| track.relapses.skip(pause));
+            self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].skip(pause));
+        }
+    }
+
     /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does
     /// not explain what the nodes have reported themselves, nor a trouble that was confirmed at one node and has spared another.
     pub fn forget_own_relapses(&mut self) {
@@ -183,7 +191,7 @@ impl Tracks {
 
 #[cfg(test)]
 mod tests {
-    use failover::{Duration, HealthReport};
+    use failover::HealthReport;
 
     use super::*;
     use crate::observation::OnRecord;
@@ -204,11 +212,11 @@ mod tests {
                     tracks.note_error(&evidence, second(at));
                 }
                 evidence.review_contact(found_well, second(at));
-                tracks.review_relapses(&evidence, second(at));
+                tracks.review_relapses(&evidence, false, second(at));
             }
 
             evidence.review_contact(OnRecord::default(), second(4));
-            tracks.review_relapses(&evidence, second(4));
+            tracks.review_relapses(&evidence, false, second(4));
             assert_eq!(tracks.has_errors(), has_errors);
         }
     }

@@ -40,13 +40,13 @@ impl NodeTracks {
 
 impl Tracks {
     /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.
-    pub fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Finding {
+    pub fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>) -> Finding {
         let finding = match diagnosis.isolation(node) {
             Finding::Unknown if self.have_others_booked(node, diagnosis) => Finding::Present(Fault::CutOff),
             finding => finding,
         };
         if !self.nodes[node].cut_off.is_found() {
-            self.end_isolation(node, now);
+            self.end_isolation(node);
             return finding;
         }
 
@@ -65,13 +65,13 @@ impl Tracks {
     }
 
     /// The cut of a single link has shown as an isolation because its other end was the leader. It counts for the link too, since the next
-    /// one may come under another leader. A node that keeps being cut off is unstable instead.
-    fn end_isolation(&mut self, node: usize, now: Timestamp) {
+    /// one may come under another leader.
+    fn end_isolation(&mut self, node: usize) {
         let lost = Vec::from_iter(take(&mut self.nodes[node].isolation.lost_peers));
         let [peer] = lost[..] else { return };
         let isolations = self.nodes[node].cut_off.relapses;
-        if isolations.occurrences() > 0 && !isolations.recurs() {
-            self.links.count_disguised_cut(link_between(node, peer), now);
+        if isolations.occurrences() > 0 {
+            self.links.count_disguised_cut(link_between(node, peer), isolations.changed_at());
         }
     }
 

@@ -33,17 +33,17 @@ impl LinkTracks {
         self.tracks.get(&link).is_some_and(|track| track.problem().is_some())
     }
 
-    /// Counts a cut that has just ended and has shown as something else, unless the link is found to be cut anyway.
-    pub fn count_disguised_cut(&mut self, link: Link, now: Timestamp) {
+    /// Counts a cut that has shown as something else until it `ended`, unless the link is found to be cut anyway.
+    pub fn count_disguised_cut(&mut self, link: Link, ended: Timestamp) {
         let track = self.tracks.entry(link).or_insert(Track::SEEN_ABSENT);
         if !track.is_found() {
-            count_cut(track, link, now);
+            track.relapses.begin(ended, ended);
         }
     }
 
     /// Counts a cut that an earlier run has seen `at` this time.
     pub fn resume_cut(&mut self, link: Link, at: Timestamp) {
-        count_cut(self.tracks.entry(link).or_default(), link, at);
+        self.tracks.entry(link).or_default().relapses.begin(at, at);
     }
 
     /// See [`Track::inherit`].
@@ -69,14 +69,6 @@ impl LinkTracks {
             self.passing.entry(test).or_insert((now, now)).1 = now;
         }
         self.passing.retain(|_, (_, last)| now.since(*last) < CUT_SHOWS_WITHIN);
-    }
-}
-
-/// A link that keeps failing counts as cut in between.
-fn count_cut(track: &mut Track, (one, other): Link, ended: Timestamp) {
-    track.relapses.begin(ended, ended);
-    if track.relapses.recurs() {
-        track.begin_clearing(Key::Link(one, other), Fault::LinkCut { is_one_way: false }, ended);
     }
 }
 
@@ -128,7 +120,15 @@ impl Tracks {
         let is_gone = |node: usize| {
             self.nodes.get(node).is_some_and(|tracks| tracks.is_briefly_gone(&diagnosis.evidence()[node]))
         };
+        let keeps_being_cut_off =
+            |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.relapses.recurs());
+        let is_held_against_end = keeps_being_cut_off(link.0) || keeps_being_cut_off(link.1);
         let Some(track) = self.links.tracks.get_mut(&link) else { return };
+
+        // A link that keeps failing counts as cut in between, unless one of its ends is unstable for that.
+        if track.relapses.recurs_at(now) && !track.is_found() && !is_held_against_end {
+            track.begin_clearing(key, Fault::LinkCut { is_one_way: false }, track.relapses.changed_at());
+        }
 
         // A link whose end is gone neither fails nor works.
         if is_gone(link.0) || is_gone(link.1) {

@@ -14,6 +14,8 @@ pub struct Lookout {
     pub sighted: Timestamp,
     /// When it last told the monitor anything.
     pub now: Timestamp,
+    /// When it last judged the cluster, which may have been in an earlier run.
+    pub judged_at: Timestamp,
     /// When a request to any node last ended.
     looked_at: Timestamp,
     /// When it has last been too long without one.
@@ -32,6 +34,7 @@ impl Lookout {
             is_visible: false,
             sighted: now,
             now,
+            judged_at: now,
             looked_at: now,
             away_at: None,
             reconnects_until: now,
@@ -45,6 +48,11 @@ impl Lookout {
         let silent_for = now.since(std::mem::replace(&mut self.now, now));
         let has_slept = if self.is_visible { silent_for >= SHORTEST_SLEEP } else { silent_for > THROTTLED_FOR };
         self.sight != Sight::Clear || has_slept
+    }
+
+    /// Records that the observer judges the cluster now, and returns for how long it has been blind since the last time.
+    pub fn end_pause(&mut self) -> Duration {
+        self.sighted.since(std::mem::replace(&mut self.judged_at, self.now))
     }
 
     /// Takes what the calendar clock shows, and returns whether that reveals a sleep.

@@ -60,6 +60,11 @@ impl NodeTracks {
         [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
     }
 
+    /// Returns those of the problems that show only while the node answers.
+    pub fn while_answering_mut(&mut self) -> [&mut Track; 4] {
+        [&mut self.cut_off, &mut self.failing_calls, &mut self.lagging, &mut self.slow]
+    }
+
     /// Lets the problems that outlast a maintenance begin at its end.
     pub fn postpone(&mut self, now: Timestamp) {
         let Self {

@@ -1,6 +1,6 @@
 //! Trust is earned back. A problem that returns soon is the same problem, whatever its kind.
 
-use failover::Timestamp;
+use failover::{Duration, Timestamp};
 
 use crate::policy::{RECURS_FROM, STABLE_AFTER};
 
@@ -64,6 +64,13 @@ impl Relapses {
         }
     }
 
+    /// Allows for a `pause` of the observer, in which a problem that recurs has earned no trust.
+    pub fn skip(&mut self, pause: Duration) {
+        if self.recurs() {
+            self.changed = self.changed + pause;
+        }
+    }
+
     pub fn review(&mut self, now: Timestamp) {
         if now.since(self.changed) >= STABLE_AFTER {
             (self.occurrences, self.confirmed) = (0, 0);
@@ -93,6 +100,12 @@ impl Relapses {
     /// Returns whether the problem has to be expected again.
     pub const fn recurs(self) -> bool {
         self.occurrences >= RECURS_FROM
+    }
+
+    /// Returns whether it does so `now`, which may be later than its last review.
+    pub fn recurs_at(mut self, now: Timestamp) -> bool {
+        self.review(now);
+        self.recurs()
     }
 
     /// Returns the first beginning of a problem that recurs.

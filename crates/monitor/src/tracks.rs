@@ -98,15 +98,19 @@ impl Tracks {
 
     /// Follows the problems of a node other than its absence and its instability.
     fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, is_opening: bool, now: Timestamp) {
-        // What is found once the first requests have ended may have been there before the observer.
+        // What is found once the first requests have ended may have been there before the observer, or before the node was lost.
         let evidence = &diagnosis.evidence()[node];
         let is_asked = self.nodes.len() <= MOST_ASKED || evidence.facts().is_some_and(|facts| facts.is_of_gateway);
-        let has_yet_to_serve = is_opening && is_asked && !evidence.serves_all_requests();
-        let seen = |track: &Track, finding| match diagnosis.if_answering(node, finding) {
-            Finding::Absent if has_yet_to_serve && !track.is_found() => Finding::Unknown,
-            finding => finding,
+        let has_yet_to_serve = is_asked && !evidence.serves_all_requests();
+        let seen = |track: &Track, finding| {
+            let may_have_returned_with_it = track.may_go_on_unseen() && evidence.contact().answers();
+            let is_too_early = has_yet_to_serve && (is_opening || may_have_returned_with_it);
+            match diagnosis.if_answering(node, finding) {
+                Finding::Absent if is_too_early && !track.is_found() => Finding::Unknown,
+                finding => finding,
+            }
         };
-        let isolation = self.review_isolation(node, diagnosis, now);
+        let isolation = self.review_isolation(node, diagnosis);
         let isolation = isolation.certain_if(self.is_recorded(Key::CutOff(node)));
         // The record has no problems of a node in maintenance.
         let recorded = self.by_gateways.as_ref().filter(|_| !evidence.is_planned());
@@ -149,6 +153,10 @@ impl Tracks {
         // What was wrong with a process has ended with it.
         if evidence.is_refused() && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
+        }
+        // But it has not been seen to end. If the node returns with it, that is no relapse.
+        if evidence.contact() == Contact::Lost {
+            tracks.while_answering_mut().into_iter().for_each(Track::inherit);
         }
     }
 

@@ -99,6 +99,7 @@ pub fn charges_of(monitor: &Monitor, ledger: &Ledger) -> Vec<Charge> {
 pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Ledger) {
     let ended = last_run.ended;
     let mut monitor = Monitor::new(nodes, now);
+    monitor.resume_after(ended);
     let mut ledger = Ledger::default();
     ledger.resume_reliance(last_run.needs.clone(), ended);
     let in_entries = || last_run.open.iter().flat_map(|entry| last_run.charges_in(entry)).collect();

@@ -28,6 +28,11 @@ impl Monitor {
         charges
     }
 
+    /// Continues an earlier run that has `ended` at this time.
+    pub const fn resume_after(&mut self, ended: Timestamp) {
+        self.lookout.judged_at = ended;
+    }
+
     /// Continues a charge of an earlier run.
     pub fn resume_charge(&mut self, Charge { node, ground, at }: Charge) {
         match ground {

@@ -29,8 +29,10 @@ impl Monitor {
         let may_fail_calls = (evidence.has_erred() || has_yet_to_serve) && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
+        // A maintenance forgives a lag, but need not have cured it.
+        let may_lag = has_had_problem || tracks.lagging.may_go_on_unseen();
         let has_yet_to_catch_up =
-            has_had_problem && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
+            may_lag && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
         // Only the followers' logs show whether anybody still writes through a leader that has fallen silent.
         let is_silent_leader = |leader: usize| {
             let is_missed = diagnosis.peers.reached[leader] == Some(false) || !diagnosis.may_pass_bookings_on(node);

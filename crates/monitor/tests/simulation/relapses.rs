@@ -1,6 +1,6 @@
 //! Faults that come and go, while something else hides them or gives them another look.
 
-use monitor::Key;
+use monitor::{Key, Sight};
 
 use crate::cluster::Defect::{self, *};
 use crate::page::Page;
@@ -87,5 +87,110 @@ fn an_unstable_node_earns_no_trust_while_it_has_another_problem() {
 
         page.pass(35);
         assert_eq!(problems(&page), []);
+    }
+}
+
+/// Regression test: the cuts were held against the follower alone, and forgotten when that took the lead.
+#[test]
+fn a_link_that_keeps_cutting_off_a_follower_is_still_expected_to_fail_under_another_leader() {
+    for next in [1, 2] {
+        for mut page in pages() {
+            relapse(&mut page, (2, CutFrom(0)), 4);
+            assert_eq!(problems(&page), [Key::Unstable(2)]);
+
+            page.cluster.hand_over_to(next);
+            page.pass(20);
+            relapse(&mut page, (2, CutFrom(0)), 1);
+            page.pass(25);
+            assert_eq!((problems(&page), page.status().may_fail()), (vec![Key::Link(0, 2)], Some(0)), "{next}");
+        }
+    }
+}
+
+#[test]
+fn the_link_of_a_follower_that_it_has_kept_cutting_off_is_no_further_problem_after_its_repair() {
+    for mut page in pages() {
+        relapse(&mut page, (2, CutFrom(0)), 4);
+        page.pass(120);
+        assert_eq!((problems(&page), page.told(Key::Link(0, 2))), (vec![], (0, 0)));
+    }
+}
+
+/// Regression test: no lag shows while nothing is committed, so the node that had caused the stop was trusted after it.
+#[test]
+fn an_unstable_node_earns_no_trust_while_bookings_are_stopped() {
+    for mut page in pages() {
+        for _ in 0..4 {
+            pass_with(&mut page, &[(2, Stuck)], 30);
+            pass_with(&mut page, &[], 10);
+        }
+        pass_with(&mut page, &[(2, Stuck), (1, Killed)], 55);
+        pass_with(&mut page, &[], 25);
+        assert_eq!((problems(&page), page.status().may_fail()), (vec![Key::Unstable(2)], Some(0)));
+    }
+}
+
+#[test]
+fn a_page_without_a_gateway_counts_only_the_time_that_it_has_watched_unless_it_has_slept_for_a_minute() {
+    for (asleep, expected) in [(55, vec![Key::Unstable(2)]), (70, vec![])] {
+        let mut page = calm_page();
+        relapse(&mut page, (2, Killed), 4);
+        page.sight = Sight::Paused;
+        page.pass(asleep);
+        page.sight = Sight::Clear;
+        page.pass(25);
+        assert_eq!(problems(&page), expected);
+    }
+}
+
+/// Regression test: it had missed the relapses in its pause, and then vouched for the node.
+#[test]
+fn a_gateway_that_was_down_for_less_than_a_minute_still_expects_the_relapses_of_a_node() {
+    let mut page = after(0, &[]);
+    relapse(&mut page, (2, Killed), 4);
+    page.gateways[0].is_running = false;
+    relapse(&mut page, (2, Killed), 2);
+    page.gateways[0].restart(&page.cluster, page.now);
+    page.pass(20);
+    assert!(page.gateways[0].status().problem(Key::Unstable(2)).is_some());
+}
+
+/// Regression test: it was "unstable: 3 faults" for a minute after the repair.
+#[test]
+fn a_fault_of_a_node_that_outlasts_two_of_its_restarts_is_over_with_its_repair() {
+    for defect in [Isolated, Stuck, Late, Erring] {
+        for mut page in pages() {
+            for _ in 0..2 {
+                pass_with(&mut page, &[(2, defect)], 22);
+                pass_with(&mut page, &[(2, defect), (2, Killed)], 6);
+            }
+            pass_with(&mut page, &[(2, defect)], 22);
+            pass_with(&mut page, &[], 35);
+            assert_eq!(
+                (problems(&page), page.told(Key::Unstable(2))),
+                (vec![], (0, 0)),
+                "{defect:?}, {}",
+                page.gateways.len()
+            );
+        }
+    }
+}
+
+/// Regression test: the next node was "safe to stop" until the lag had been found again.
+#[test]
+fn a_node_that_was_restarted_in_a_maintenance_is_no_spare_before_it_has_caught_up() {
+    for mut page in pages() {
+        pass_with(&mut page, &[(2, Stuck)], 30);
+        page.set_maintenance(2, true);
+        pass_with(&mut page, &[(2, Killed)], 10);
+        pass_with(&mut page, &[(2, Stuck)], 2);
+        page.set_maintenance(2, false);
+        for _ in 0..30 {
+            page.pass(1);
+            assert_eq!(page.status().without(1), None);
+        }
+
+        pass_with(&mut page, &[], 15);
+        assert_eq!(page.status().without(1), Some(0));
     }
 }
