@@ -160,6 +160,14 @@ impl Cluster {
         self.leader = next;
     }
 
+    /// Lets the leader hand over to a follower that can take its place.
+    pub fn hand_over_to(&mut self, next: usize) {
+        let is_ready = |leader: usize| leader != next && self.acknowledges(leader, next) && self.can_lead(next);
+        if self.leader().is_some_and(is_ready) {
+            self.elect(next);
+        }
+    }
+
     /// Lets a second pass: elects a leader if necessary, and replicates one entry.
     pub fn advance(&mut self) {
         for node in self.nodes() {

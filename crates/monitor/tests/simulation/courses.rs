@@ -5,6 +5,7 @@ use proptest::test_runner::{RngSeed, TestRunner};
 
 use crate::cluster::{Class, Defect, Effect};
 use crate::story::{Course, Fault, Mishap, Story, stories, stories_with_hints, stories_with_mishaps, terse_stories};
+use crate::trial::interludes::{stories_with_interludes, tell_with};
 use crate::trial::tell;
 
 #[test]
@@ -25,6 +26,17 @@ fn the_monitor_is_true_if_followers_do_not_forward_bookings() {
 #[test]
 fn the_monitor_is_true_whatever_happens_to_a_gateway() {
     check(stories_with_mishaps(), 1, 300);
+}
+
+#[test]
+fn a_fault_keeps_its_course_whatever_else_happens_meanwhile() {
+    check_interludes(1, 200);
+}
+
+#[test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+fn a_fault_keeps_its_course_in_ten_thousand_stories_with_interludes() {
+    on_two_threads(|seed| check_interludes(seed, 5_000));
 }
 
 #[test]
@@ -163,14 +175,28 @@ fn a_fault_of_one_class_of_requests_is_one_incident_over_a_restart_of_the_gatewa
 }
 
 fn check_on_two_threads<Stories: Strategy<Value = Story>>(stories: fn() -> Stories, cases: u32) {
+    on_two_threads(|seed| check(stories(), seed, cases / 2));
+}
+
+fn on_two_threads(check_seed: impl Fn(u64) + Sync) {
     std::thread::scope(|scope| {
-        for seed in 1..=2 {
-            scope.spawn(move || check(stories(), seed, cases / 2));
-        }
+        scope.spawn(|| check_seed(1));
+        check_seed(2);
     });
 }
 
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
+    let result = runner(seed, cases).run(&stories, |story| tell(&story));
+    assert!(result.is_ok(), "{result:?}");
+}
+
+fn check_interludes(seed: u64, cases: u32) {
+    let result =
+        runner(seed, cases).run(&stories_with_interludes(), |(story, interludes)| tell_with(&story, &interludes));
+    assert!(result.is_ok(), "{result:?}");
+}
+
+fn runner(seed: u64, cases: u32) -> TestRunner {
     let config = ProptestConfig {
         cases,
         max_shrink_iters: 200,
@@ -178,8 +204,7 @@ fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
         failure_persistence: None,
         ..Default::default()
     };
-    let result = TestRunner::new(config).run(&stories, |story| tell(&story));
-    assert!(result.is_ok(), "{result:?}");
+    TestRunner::new(config)
 }
 
 #[test]

@@ -230,6 +230,21 @@ pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
     })
 }
 
+/// Stories in which one node or link has a fault that recurs, or that lasts and hits every request.
+pub fn stories_with_one_fault() -> impl Strategy<Value = Story> {
+    (prop::sample::select(&[3, 3, 4, 5][..]), 0..=3_usize).prop_flat_map(|(size, gateways)| {
+        let is_plain = |fault: &Fault| fault.recurs() || (fault.course == Course::Lasting && !fault.comes_and_goes());
+        (fault(size, gateways).prop_filter("passes", is_plain), any::<u64>()).prop_map(move |(fault, seed)| Story {
+            size,
+            gateways,
+            is_spread: gateways > 1,
+            seed,
+            faults: vec![fault],
+            ..Story::default()
+        })
+    })
+}
+
 fn fault(size: usize, gateways: usize) -> impl Strategy<Value = Fault> {
     let course = prop_oneof![
         3 => Just(Course::Lasting),

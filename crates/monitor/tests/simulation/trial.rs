@@ -8,6 +8,7 @@
 //! 6. The record has a stop of bookings only when there was one.
 
 mod gateways;
+pub mod interludes;
 mod remedies;
 
 use std::collections::{BTreeSet, VecDeque};
