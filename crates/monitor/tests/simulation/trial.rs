@@ -88,6 +88,7 @@ pub fn tell(story: &Story) -> Verdict {
     trial.stops_are_recorded_as_they_were()?;
     trial.a_lasting_fault_is_one_incident()?;
     trial.the_remedies_restore_bookings()?;
+    trial.all_is_well_after_the_repair()?;
     trial.all_ends_are_told()?;
     trial.alerts_about_gateways_were_true()
 }
@@ -181,6 +182,11 @@ impl<'a> Trial<'a> {
             found.extend(status.problems.iter().map(|problem| (who, problem.key)));
         }
         self.found.extend(found);
+    }
+
+    /// Returns those of the story, and those that have been added since.
+    fn all_faults(&self) -> impl Iterator<Item = &Fault> {
+        self.story.faults.iter().chain(&self.faults)
     }
 
     fn keeps_redeploying(&self) -> bool {
@@ -322,7 +328,7 @@ impl<'a> Trial<'a> {
             return Ok(());
         }
 
-        let is_involved = |node: &usize| self.story.faults.iter().any(|fault| fault.ends().contains(node));
+        let is_involved = |node: &usize| self.all_faults().any(|fault| fault.ends().contains(node));
         for (who, status) in self.observers() {
             for problem in status.problems.iter().filter(|problem| problem.is_confirmed) {
                 let nodes = problem.key.nodes();
@@ -337,7 +343,7 @@ impl<'a> Trial<'a> {
 
     /// Returns whether a node has answered every request in the time that clients wait.
     fn is_merely_slow(&self, node: usize, who: &str) -> bool {
-        let mut own = self.story.faults.iter().filter(|fault| fault.node == node);
+        let mut own = self.all_faults().filter(|fault| fault.node == node);
         own.all(|fault| {
             matches!(fault.defect, Defect::Requests(_, Effect::Delay(_), _)) && !self.looks_down(fault, who)
         })
@@ -449,7 +455,7 @@ impl<'a> Trial<'a> {
         Ok(())
     }
 
-    fn all_ends_are_told(&mut self) -> Verdict {
+    fn all_is_well_after_the_repair(&mut self) -> Verdict {
         self.faults.clear();
         self.mishap = None;
         for _ in 0..60 {
@@ -465,6 +471,10 @@ impl<'a> Trial<'a> {
         let status = self.page.status();
         let is_well = self.is_well(status);
         prop_assert!(is_well && self.page.history.open().next().is_none(), "5 afterwards: {}", self.describe(status));
+        Ok(())
+    }
+
+    fn all_ends_are_told(&self) -> Verdict {
         for key in &self.page.incidents {
             let (began, ended) = self.page.told(*key);
             prop_assert!(began == ended, "3 ends: {key:?} began {began} and ended {ended} times");

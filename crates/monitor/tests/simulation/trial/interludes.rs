@@ -71,11 +71,13 @@ pub fn tell_with(story: &Story, interludes: &[Interlude]) -> Verdict {
         trial.watch(interlude.after)?;
         trial.play(interlude.event, interlude.lasts)?;
     }
+
     if story.faults[0].comes_and_goes() {
-        trial.watch(GOES_ON)
+        trial.watch(GOES_ON)?;
     } else {
-        trial.a_lasting_fault_is_over_with_its_repair()
+        trial.a_lasting_fault_is_over_with_its_repair()?;
     }
+    trial.all_is_well_after_the_repair()
 }
 
 impl Trial<'_> {
@@ -83,6 +85,8 @@ impl Trial<'_> {
         for _ in 0..seconds {
             self.pass(1);
             self.bookings_are_as_said()?;
+            self.alerts_are_true()?;
+            self.no_innocent_node_is_blamed()?;
             // A firewall that has only hidden a follower will stop bookings now that this leads, whatever else is stopped.
             let worst = self.at_its_worst();
             let is_doomed = worst.leader().is_some_and(|leader| worst.has(leader, Defect::Firewalled));
