@@ -88,9 +88,10 @@ impl NodeTracks {
         }
 
         // A node earns trust only while it is well. A problem that lasts is one of its own, after which the count begins anew.
-        // Its relapse may show only as a stop, if the majority needs it.
         let is_gone = self.is_briefly_gone(evidence);
-        let is_unwell = is_stopped || self.while_answering_mut().iter().any(|track| track.is_new_problem());
+        // The relapse of a node that answers may show only as a stop, if the majority needs it.
+        let is_unwell =
+            (is_stopped && !is_lost) || self.while_answering_mut().iter().any(|track| track.is_new_problem());
         for trouble in Trouble::ALL {
             let is_hidden = is_gone && (trouble != Trouble::Absent || evidence.is_planned());
             if is_hidden || (is_unwell && !self.track_of(trouble).is_some_and(Track::is_found)) {
@@ -163,10 +164,10 @@ impl Tracks {
     }
 
     /// Allows for relapses in a `pause` of the observer. After a longer one than they count for, it begins anew like one that opens.
-    pub fn allow_for_pause(&mut self, pause: Duration) {
-        if pause < STABLE_AFTER {
-            self.of_cluster_mut().for_each(|track| track.relapses.skip(pause));
-            self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].skip(pause));
+    pub fn allow_for_pause(&mut self, pause: Duration, now: Timestamp) {
+        if !pause.is_zero() && pause < STABLE_AFTER {
+            self.of_cluster_mut().for_each(|track| track.relapses.skip(pause, now));
+            self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].skip(pause, now));
         }
     }
 

@@ -186,8 +186,9 @@ impl Monitor {
         // The gateways have watched during the pause of a page, and tell it what keeps failing.
         let pause = self.lookout.end_pause();
         if self.tracks.by_gateways.is_none() {
-            self.tracks.allow_for_pause(pause);
+            self.tracks.allow_for_pause(pause, now);
         }
+
         self.review_evidence(now);
 
         let logs = self.logs.review(&self.evidence, &self.tracks, now);

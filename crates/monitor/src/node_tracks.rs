@@ -22,7 +22,7 @@ pub struct NodeTracks {
 
 impl NodeTracks {
     pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {
-        // A track that is added must not be forgotten here.
+        // A track that is added must not be forgotten here, nor in the lists below.
         let Self {
             absent,
             cut_off,
@@ -46,17 +46,7 @@ impl NodeTracks {
     }
 
     pub fn all_mut(&mut self) -> [&mut Track; 7] {
-        let Self {
-            absent,
-            cut_off,
-            failing_calls,
-            lagging,
-            unstable,
-            slow,
-            misconfigured,
-            instability: _,
-            isolation: _,
-        } = self;
+        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured, .. } = self;
         [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
     }
 
@@ -67,17 +57,7 @@ impl NodeTracks {
 
     /// Lets the problems that outlast a maintenance begin at its end.
     pub fn postpone(&mut self, now: Timestamp) {
-        let Self {
-            cut_off,
-            failing_calls,
-            lagging,
-            unstable,
-            slow,
-            absent: _,
-            misconfigured: _,
-            instability: _,
-            isolation: _,
-        } = self;
+        let Self { cut_off, failing_calls, lagging, unstable, slow, .. } = self;
         for track in [cut_off, failing_calls, lagging, unstable, slow] {
             track.finish_clearing();
             track.postpone(now);

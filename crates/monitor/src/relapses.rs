@@ -64,10 +64,11 @@ impl Relapses {
         }
     }
 
-    /// Allows for a `pause` of the observer, in which a problem that recurs has earned no trust.
-    pub fn skip(&mut self, pause: Duration) {
+    /// Allows for a `pause` of the observer that ends `now`, in which a problem that recurs has earned no trust.
+    pub fn skip(&mut self, pause: Duration, now: Timestamp) {
         if self.recurs() {
-            self.changed = self.changed + pause;
+            self.changed = now.min(self.changed + pause);
+            self.reviewed = Some(now);
         }
     }
 
