@@ -131,7 +131,7 @@ impl Tracks {
     /// Follows which nodes are unstable, after their other problems have been updated.
     pub fn update_instability(&mut self, nodes: &[Evidence], now: Timestamp) {
         for (tracks, evidence) in self.nodes.iter_mut().zip(nodes) {
-            tracks.review_relapses(evidence, self.stopped.is_found(), now);
+            tracks.review_relapses(evidence, self.stopped.problem().is_some(), now);
         }
         self.share_errors(nodes);
 
@@ -163,12 +163,12 @@ impl Tracks {
         }
     }
 
-    /// Allows for relapses in a `pause` of the observer. After a longer one than they count for, it begins anew like one that opens.
-    pub fn allow_for_pause(&mut self, pause: Duration, now: Timestamp) {
-        if !pause.is_zero() && pause < STABLE_AFTER {
-            self.of_cluster_mut().for_each(|track| track.relapses.skip(pause, now));
-            self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].skip(pause, now));
-        }
+    /// Allows for relapses in the time of a pause that was `unwatched`. After a longer one than they count for, the observer begins anew,
+    /// like one that opens.
+    pub fn end_pause(&mut self, unwatched: Duration, now: Timestamp) {
+        let skipped = if unwatched < STABLE_AFTER { unwatched } else { Duration::ZERO };
+        self.of_cluster_mut().for_each(|track| track.relapses.end_pause(skipped, now));
+        self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].end_pause(skipped, now));
     }
 
     /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does

@@ -118,7 +118,9 @@ impl Tracks {
         let is_recorded = self.is_recorded(key);
         let is_hidden = self.by_gateways.is_none() && self.is_hidden(link, diagnosis);
         let is_gone = |node: usize| {
-            self.nodes.get(node).is_some_and(|tracks| tracks.is_briefly_gone(&diagnosis.evidence()[node]))
+            self.nodes.get(node).is_some_and(|tracks| {
+                tracks.is_briefly_gone(&diagnosis.evidence()[node]) && !diagnosis.is_running(node)
+            })
         };
         let keeps_being_cut_off =
             |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.relapses.recurs());
@@ -130,7 +132,7 @@ impl Tracks {
             track.begin_clearing(key, Fault::LinkCut { is_one_way: false }, track.relapses.changed_at());
         }
 
-        // A link whose end is gone neither fails nor works.
+        // A link whose end is gone, and not merely out of the observer's reach, neither fails nor works.
         if is_gone(link.0) || is_gone(link.1) {
             track.relapses.prolong_if_recurring(now);
             track.inherit();

@@ -7,7 +7,7 @@ use crate::policy::PROGRESS_COUNTS_FOR;
 use crate::replication::Replication;
 use crate::track::Finding;
 use crate::tracks::Tracks;
-use crate::{Fault, Key, NodeFacts};
+use crate::{Contact, Fault, Key, NodeFacts};
 
 #[derive(Debug)]
 pub struct Logs {
@@ -42,6 +42,7 @@ impl Logs {
     pub fn review(&mut self, nodes: &[Evidence], tracks: &Tracks, now: Timestamp) -> Vec<Finding> {
         let leader = leader_with_majority(nodes);
         for (replication, evidence) in self.replication.iter_mut().zip(nodes) {
+            replication.has_been_away |= evidence.contact() == Contact::Lost;
             if let Some(facts) = evidence.facts() {
                 replication.compare(facts, leader);
             }

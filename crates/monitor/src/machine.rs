@@ -4,7 +4,7 @@ mod charges;
 mod maintenances;
 mod node;
 
-use failover::{Timestamp, sort};
+use failover::{Duration, Timestamp, sort};
 
 use crate::bookings::has_other_problem;
 use crate::confirmation::Confirmation;
@@ -38,6 +38,7 @@ pub struct Monitor {
     lookout: Lookout,
     confirmation: Confirmation,
     has_read: bool,
+    has_had_record: bool,
     are_names_disputed: bool,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
@@ -61,6 +62,7 @@ impl Monitor {
             lookout: Lookout::new(now),
             confirmation: Confirmation::default(),
             has_read: false,
+            has_had_record: false,
             are_names_disputed: false,
             lacked_majority: None,
             led_at: None,
@@ -127,7 +129,10 @@ impl Monitor {
             }
             Observation::Read(has_succeeded) => self.has_read = has_succeeded,
             Observation::NamesDisputed(are_disputed) => self.are_names_disputed = are_disputed,
-            Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
+            Observation::Recorded(recorded) => {
+                self.has_had_record |= recorded.is_some();
+                self.tracks.by_gateways = recorded;
+            }
             Observation::Bookings(experience) => self.tracks.experience = experience,
             Observation::Node(node, facts) => {
                 if let Some(evidence) = self.evidence.get_mut(node) {
@@ -183,10 +188,11 @@ impl Monitor {
     }
 
     fn evaluate(&mut self, now: Timestamp) {
-        // The gateways have watched during the pause of a page, and tell it what keeps failing.
         let pause = self.lookout.end_pause();
-        if self.tracks.by_gateways.is_none() {
-            self.tracks.allow_for_pause(pause, now);
+        if !pause.is_zero() {
+            // The gateways have watched meanwhile, and their record tells a page what keeps failing.
+            let unwatched = if self.has_had_record { Duration::ZERO } else { pause };
+            self.tracks.end_pause(unwatched, now);
         }
 
         self.review_evidence(now);

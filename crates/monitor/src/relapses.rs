@@ -64,12 +64,12 @@ impl Relapses {
         }
     }
 
-    /// Allows for a `pause` of the observer that ends `now`, in which a problem that recurs has earned no trust.
-    pub fn skip(&mut self, pause: Duration, now: Timestamp) {
+    /// Ends a pause of the observer. The time that is `skipped` of it has earned a problem that recurs no trust.
+    pub fn end_pause(&mut self, skipped: Duration, now: Timestamp) {
         if self.recurs() {
-            self.changed = now.min(self.changed + pause);
-            self.reviewed = Some(now);
+            self.changed = now.min(self.changed + skipped);
         }
+        self.reviewed = Some(now);
     }
 
     pub fn review(&mut self, now: Timestamp) {

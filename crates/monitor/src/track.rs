@@ -270,6 +270,11 @@ impl Track {
         self.is_active || (self.may_be_inherited && self.relapses.occurrences() > 0)
     }
 
+    /// Returns whether it was there when it was last seen.
+    pub fn was_last_seen_present(&self) -> bool {
+        self.may_be_inherited || self.problem().is_some_and(|problem| problem.clearing_since.is_none())
+    }
+
     /// Returns whether it is not active only because it has been out of sight.
     pub const fn may_go_on_unseen(&self) -> bool {
         self.may_be_inherited && !self.is_active

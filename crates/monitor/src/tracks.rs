@@ -121,6 +121,7 @@ impl Tracks {
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
         let tracks = &mut self.nodes[node];
+        let were_going_on = tracks.while_answering_mut().map(|track| track.was_last_seen_present());
         if let Some(since) = diagnosis.runs_apart_since(node) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
             tracks.cut_off.backdate(Some(since));
@@ -156,7 +157,8 @@ impl Tracks {
         }
         // But it has not been seen to end. If the node returns with it, that is no relapse.
         if evidence.contact() == Contact::Lost {
-            tracks.while_answering_mut().into_iter().for_each(Track::inherit);
+            let unfinished = tracks.while_answering_mut().into_iter().zip(were_going_on).filter(|(_, was)| *was);
+            unfinished.for_each(|(track, _)| track.inherit());
         }
     }
 

@@ -29,8 +29,8 @@ impl Monitor {
         let may_fail_calls = (evidence.has_erred() || has_yet_to_serve) && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
-        // A maintenance forgives a lag, but need not have cured it.
-        let may_lag = has_had_problem || tracks.lagging.may_go_on_unseen();
+        // An absence in a maintenance is no problem, but leaves as much to catch up with.
+        let may_lag = has_had_problem || self.logs.of_node(node).has_been_away;
         let has_yet_to_catch_up =
             may_lag && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
         // Only the followers' logs show whether anybody still writes through a leader that has fallen silent.

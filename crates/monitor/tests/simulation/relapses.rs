@@ -194,3 +194,38 @@ fn a_node_that_was_restarted_in_a_maintenance_is_no_spare_before_it_has_caught_u
         assert_eq!(page.status().without(1), Some(0));
     }
 }
+
+/// Regression test: the third one was taken for the second, and the other follower was "safe to stop".
+#[test]
+fn a_fault_that_had_ended_before_a_restart_is_a_relapse_if_the_node_returns_with_it() {
+    for mut page in pages() {
+        relapse(&mut page, (2, Isolated), 2);
+        pass_with(&mut page, &[(2, Killed)], 6);
+        relapse(&mut page, (2, Isolated), 1);
+        assert_eq!(problems(&page), [Key::Unstable(2)]);
+    }
+}
+
+#[test]
+fn a_page_that_was_offline_trusts_a_node_again_that_the_gateway_has_found_well_meanwhile() {
+    let mut page = after(0, &[]);
+    relapse(&mut page, (2, Killed), 4);
+    (page.sight, page.are_records_blocked) = (Sight::Offline { has_network: false }, true);
+    page.read_records();
+    page.pass(50);
+    page.sight = Sight::Clear;
+    page.pass(2);
+    page.are_records_blocked = false;
+    page.pass(25);
+    assert_eq!(problems(&page), []);
+}
+
+/// Regression test: one gateway of two had lost its way to that node, and the link stayed "cut" for two minutes.
+#[test]
+fn a_repaired_link_earns_trust_while_only_the_way_to_one_of_its_ends_is_lost() {
+    let mut page = after(0, &[]);
+    relapse(&mut page, CUT, 3);
+    pass_with(&mut page, &[(1, Hidden)], 45);
+    pass_with(&mut page, &[], 30);
+    assert_eq!(problems(&page), []);
+}
