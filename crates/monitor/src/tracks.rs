@@ -115,8 +115,11 @@ impl Tracks {
         // The record has no problems of a node in maintenance.
         let recorded = self.by_gateways.as_ref().filter(|_| !evidence.is_planned());
         let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains_key(&Key::Slow(node)));
-        let slowness =
-            self.slow_reads(node, diagnosis).unwrap_or_else(|| diagnosis.slowness(node, is_slow_at_gateways));
+        let (source_of_slowness, slowness) = match self.slow_reads(node, diagnosis) {
+            Some(finding) => (Source::Own, finding),
+            None if is_slow_at_gateways.is_some() => (Source::Record, diagnosis.slowness(node, is_slow_at_gateways)),
+            None => (Source::Own, diagnosis.slowness(node, None)),
+        };
         let (source, failing_calls) = self.failing_calls(node, diagnosis);
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
@@ -148,7 +151,7 @@ impl Tracks {
         tracks.failing_calls.update_from(source, Key::FailingCalls(node), failing_calls, now);
         tracks.failing_calls.backdate(fails_calls_since);
         tracks.lagging.update(Key::Lagging(node), seen(&tracks.lagging, log), now);
-        tracks.slow.update(Key::Slow(node), seen(&tracks.slow, slowness), now);
+        tracks.slow.update_from(source_of_slowness, Key::Slow(node), seen(&tracks.slow, slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
         // What was wrong with a process has ended with it.

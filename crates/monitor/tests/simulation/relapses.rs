@@ -3,6 +3,7 @@
 use monitor::{Key, Sight};
 
 use crate::cluster::Defect::{self, *};
+use crate::cluster::{Class, Effect};
 use crate::page::Page;
 use crate::rules::{after, problems};
 use crate::witnesses::calm_page;
@@ -158,7 +159,7 @@ fn a_gateway_that_was_down_for_less_than_a_minute_still_expects_the_relapses_of_
 /// Regression test: it was "unstable: 3 faults" for a minute after the repair.
 #[test]
 fn a_fault_of_a_node_that_outlasts_two_of_its_restarts_is_over_with_its_repair() {
-    for defect in [Isolated, Stuck, Late, Erring] {
+    for defect in [Isolated, Stuck, Late, Erring, Requests(Class::Calls, Effect::Delay(2_800), 100)] {
         for mut page in pages() {
             for _ in 0..2 {
                 pass_with(&mut page, &[(2, defect)], 22);
