@@ -90,8 +90,7 @@ impl NodeTracks {
         // A node earns trust only while it is well. A problem that lasts is one of its own, after which the count begins anew.
         let is_gone = self.is_briefly_gone(evidence);
         // The relapse of a node that answers may show only as a stop, if the majority needs it.
-        let is_unwell =
-            (is_stopped && !is_lost) || self.while_answering_mut().iter().any(|track| track.is_new_problem());
+        let is_unwell = (is_stopped && !is_lost) || self.while_answering().iter().any(|track| track.is_new_problem());
         for trouble in Trouble::ALL {
             let is_hidden = is_gone && (trouble != Trouble::Absent || evidence.is_planned());
             if is_hidden || (is_unwell && !self.track_of(trouble).is_some_and(Track::is_found)) {
@@ -165,10 +164,10 @@ impl Tracks {
 
     /// Allows for relapses in the time of a pause that was `unwatched`. After a longer one than they count for, the observer begins anew,
     /// like one that opens.
-    pub fn end_pause(&mut self, unwatched: Duration, now: Timestamp) {
+    pub fn skip_pause(&mut self, unwatched: Duration, now: Timestamp) {
         let skipped = if unwatched < STABLE_AFTER { unwatched } else { Duration::ZERO };
-        self.of_cluster_mut().for_each(|track| track.relapses.end_pause(skipped, now));
-        self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].end_pause(skipped, now));
+        self.of_cluster_mut().for_each(|track| track.relapses.skip_pause(skipped, now));
+        self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].skip_pause(skipped, now));
     }
 
     /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does

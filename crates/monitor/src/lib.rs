@@ -103,7 +103,7 @@ pub use policy::{
     MOST_ASKED, RECONNECTS_WITHIN, RECURS_FROM, SHORTEST_SLEEP, SILENT_FOR, STABLE_AFTER, USUAL_TEST_INTERVAL,
     outdated_after,
 };
-pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
+pub use problem::{Failing, Fault, Group, Key, Problem, Subject, link_between};
 pub use reads::{ByRead, Read, ReadAttempt, ReadOutcome, Step};
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test, text};

@@ -33,12 +33,9 @@ impl LinkTracks {
         self.tracks.get(&link).is_some_and(|track| track.problem().is_some())
     }
 
-    /// Counts a cut that has shown as something else until it `ended`, unless the link is found to be cut anyway.
+    /// See [`Track::count_disguised`].
     pub fn count_disguised_cut(&mut self, link: Link, ended: Timestamp) {
-        let track = self.tracks.entry(link).or_insert(Track::SEEN_ABSENT);
-        if !track.is_found() {
-            track.relapses.begin(ended, ended);
-        }
+        self.tracks.entry(link).or_insert(Track::SEEN_ABSENT).count_disguised(ended);
     }
 
     /// Counts a cut that an earlier run has seen `at` this time.
@@ -105,18 +102,18 @@ impl Tracks {
         let is_explained = |node: usize| self.nodes[node].cut_off.is_found() || diagnosis.may_have_frozen(node);
         let is_own_problem = |link: &Link| self.links.is_cut(*link) || !(is_explained(link.0) || is_explained(link.1));
         let reported = diagnosis.failing_links.iter().copied().filter(is_own_problem);
-        let hidden = self.cut_on_record().filter(|link| self.is_hidden(*link, diagnosis));
+        let untold = self.cut_on_record().filter(|link| self.is_untold(*link, diagnosis));
 
         // A page that has opened since, or has slept, has to be told which links keep failing.
         let recurring = self.by_gateways.iter().flat_map(|recorded| &recorded.recurring_links).copied();
         let unheard_of = recurring.filter(|link| !self.links.seen_to_recur.contains_key(link));
-        sort::collect(reported.chain(hidden).chain(unheard_of))
+        sort::collect(reported.chain(untold).chain(unheard_of))
     }
 
     fn update_link(&mut self, link: Link, is_cut: bool, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
         let key = Key::Link(link.0, link.1);
         let is_recorded = self.is_recorded(key);
-        let is_hidden = self.by_gateways.is_none() && self.is_hidden(link, diagnosis);
+        let is_untold = self.by_gateways.is_none() && self.is_untold(link, diagnosis);
         let is_gone = |node: usize| {
             self.nodes.get(node).is_some_and(|tracks| {
                 tracks.is_briefly_gone(&diagnosis.evidence()[node]) && !diagnosis.is_running(node)
@@ -127,34 +124,35 @@ impl Tracks {
         let is_held_against_end = keeps_being_cut_off(link.0) || keeps_being_cut_off(link.1);
         let Some(track) = self.links.tracks.get_mut(&link) else { return };
 
-        // A link that keeps failing counts as cut in between, unless one of its ends is unstable for that.
-        if track.relapses.recurs_at(now) && !track.is_found() && !is_held_against_end {
-            track.begin_clearing(key, Fault::LinkCut { is_one_way: false }, track.relapses.changed_at());
-        }
-
         // A link whose end is gone, and not merely out of the observer's reach, neither fails nor works.
         if is_gone(link.0) || is_gone(link.1) {
             track.relapses.prolong_if_recurring(now);
-            track.inherit();
         }
 
-        let is_proven = diagnosis.have_reported(link) && !diagnosis.unproven_links.contains(&link);
+        let is_proven = diagnosis.proves_link(link);
         let awaits_proof = (is_opening || track.may_go_on_unseen()) && !is_proven;
         let finding = if is_cut {
             let is_one_way = diagnosis.failing_links.contains(&link)
                 && (diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0));
             Finding::Present(Fault::LinkCut { is_one_way })
-        } else if awaits_proof || is_hidden {
+        } else if awaits_proof || is_untold {
             Finding::Unknown
-        } else {
+        } else if is_proven {
             Finding::Absent
+        } else {
+            Finding::Hidden
         };
         track.update(key, finding.certain_if(is_recorded), now);
         track.backdate(track.relapses.recurs_since());
+
+        // A link that keeps failing counts as cut in between, unless one of its ends is unstable for that.
+        if track.relapses.recurs() && !track.is_found() && !is_held_against_end {
+            track.begin_clearing(key, Fault::LinkCut { is_one_way: false }, track.relapses.changed_at());
+        }
     }
 
     /// Returns whether the reports cannot show the state of a link, although neither end is down or cut off.
-    fn is_hidden(&self, link: Link, diagnosis: &Diagnosis<'_>) -> bool {
+    fn is_untold(&self, link: Link, diagnosis: &Diagnosis<'_>) -> bool {
         let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
         is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(link)
     }

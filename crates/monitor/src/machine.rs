@@ -38,7 +38,8 @@ pub struct Monitor {
     lookout: Lookout,
     confirmation: Confirmation,
     has_read: bool,
-    has_had_record: bool,
+    /// When a gateway was last known to watch the cluster.
+    recorded_at: Option<Timestamp>,
     are_names_disputed: bool,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
@@ -62,7 +63,7 @@ impl Monitor {
             lookout: Lookout::new(now),
             confirmation: Confirmation::default(),
             has_read: false,
-            has_had_record: false,
+            recorded_at: None,
             are_names_disputed: false,
             lacked_majority: None,
             led_at: None,
@@ -130,7 +131,9 @@ impl Monitor {
             Observation::Read(has_succeeded) => self.has_read = has_succeeded,
             Observation::NamesDisputed(are_disputed) => self.are_names_disputed = are_disputed,
             Observation::Recorded(recorded) => {
-                self.has_had_record |= recorded.is_some();
+                if recorded.is_some() {
+                    self.recorded_at = Some(now);
+                }
                 self.tracks.by_gateways = recorded;
             }
             Observation::Bookings(experience) => self.tracks.experience = experience,
@@ -190,9 +193,10 @@ impl Monitor {
     fn evaluate(&mut self, now: Timestamp) {
         let pause = self.lookout.end_pause();
         if !pause.is_zero() {
-            // The gateways have watched meanwhile, and their record tells a page what keeps failing.
-            let unwatched = if self.has_had_record { Duration::ZERO } else { pause };
-            self.tracks.end_pause(unwatched, now);
+            // Gateways that have watched until shortly before it have gone on, and their record tells a page what keeps failing.
+            let was_watched = self.recorded_at.is_some_and(|at| now.since(at) < pause + STABLE_AFTER);
+            let unwatched = if was_watched { Duration::ZERO } else { pause };
+            self.tracks.skip_pause(unwatched, now);
         }
 
         self.review_evidence(now);
@@ -303,7 +307,7 @@ impl Monitor {
         let is_stopped = self.tracks.stopped.problem().is_some();
         let can_serve = match stop.by_checks {
             Finding::Absent => true,
-            Finding::Unknown => !is_stopped,
+            Finding::Hidden | Finding::Unknown => !is_stopped,
             Finding::Present(_) | Finding::Certain(_) => false,
         };
 

@@ -51,8 +51,8 @@ impl NodeTracks {
     }
 
     /// Returns those of the problems that show only while the node answers.
-    pub fn while_answering_mut(&mut self) -> [&mut Track; 4] {
-        [&mut self.cut_off, &mut self.failing_calls, &mut self.lagging, &mut self.slow]
+    pub fn while_answering(&self) -> [&Track; 4] {
+        [&self.cut_off, &self.failing_calls, &self.lagging, &self.slow]
     }
 
     /// Lets the problems that outlast a maintenance begin at its end.

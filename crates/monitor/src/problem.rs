@@ -44,6 +44,12 @@ pub enum Subject {
 }
 
 impl Key {
+    /// Returns the key of the link between two nodes, given in any order.
+    pub fn between(one: usize, other: usize) -> Self {
+        let (lower, higher) = link_between(one, other);
+        Self::Link(lower, higher)
+    }
+
     pub const fn subject(self) -> Subject {
         match self {
             Self::Offline | Self::Stopped | Self::FailingBookings | Self::UnlistedDown => Subject::Cluster,
@@ -70,10 +76,7 @@ impl Key {
             Self::Lagging(node) => Self::Lagging(position(node)?),
             Self::Unstable(node) => Self::Unstable(position(node)?),
             Self::Slow(node) => Self::Slow(position(node)?),
-            Self::Link(one, other) => {
-                let (one, other) = link_between(position(one)?, position(other)?);
-                Self::Link(one, other)
-            }
+            Self::Link(one, other) => Self::between(position(one)?, position(other)?),
         })
     }
 

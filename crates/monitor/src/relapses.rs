@@ -64,11 +64,14 @@ impl Relapses {
         }
     }
 
-    /// Ends a pause of the observer. The time that is `skipped` of it has earned a problem that recurs no trust.
-    pub fn end_pause(&mut self, skipped: Duration, now: Timestamp) {
-        if self.recurs() {
-            self.changed = now.min(self.changed + skipped);
-        }
+    /// Leaves out a pause of the observer. The time that was `unwatched` has earned a problem that recurs no trust.
+    pub fn skip_pause(&mut self, unwatched: Duration, now: Timestamp) {
+        self.skip(if self.recurs() { unwatched } else { Duration::ZERO }, now);
+    }
+
+    /// Takes the time until `now` as reviewed, of which so much was `unseen`.
+    fn skip(&mut self, unseen: Duration, now: Timestamp) {
+        self.changed = now.min(self.changed + unseen);
         self.reviewed = Some(now);
     }
 
@@ -83,7 +86,7 @@ impl Relapses {
     pub fn review_unseen(&mut self, now: Timestamp) {
         let unseen_for = now.since(self.reviewed.unwrap_or(now));
         self.review(now);
-        self.changed = now.min(self.changed + unseen_for);
+        self.skip(unseen_for, now);
     }
 
     pub const fn occurrences(self) -> u32 {
@@ -101,12 +104,6 @@ impl Relapses {
     /// Returns whether the problem has to be expected again.
     pub const fn recurs(self) -> bool {
         self.occurrences >= RECURS_FROM
-    }
-
-    /// Returns whether it does so `now`, which may be later than its last review.
-    pub fn recurs_at(mut self, now: Timestamp) -> bool {
-        self.review(now);
-        self.recurs()
     }
 
     /// Returns the first beginning of a problem that recurs.

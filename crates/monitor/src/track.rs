@@ -12,6 +12,9 @@ use crate::{Fault, Key, Problem};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Finding {
     Absent,
+    /// It cannot show, as with the lag of a node that is down. A problem ends, but has not been seen to: if it is found again
+    /// before it is seen absent, that is no relapse.
+    Hidden,
     /// The evidence says nothing, so a problem neither begins nor ends.
     Unknown,
     Present(Fault),
@@ -92,7 +95,14 @@ impl Track {
 
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
-            Finding::Absent => self.clear(key, now),
+            Finding::Absent => {
+                self.may_be_inherited = false;
+                self.clear(key, now);
+            }
+            Finding::Hidden => {
+                self.may_be_inherited |= self.is_active && !is_clearing;
+                self.clear(key, now);
+            }
             Finding::Unknown if is_clearing => self.clear(key, now),
             Finding::Unknown if self.is_active => {}
             Finding::Unknown => self.found = None,
@@ -108,10 +118,23 @@ impl Track {
 
     fn activate(&mut self, source: Source, now: Timestamp) {
         self.is_active = true;
+        self.count(source, self.found.map_or(now, |problem| problem.since), now);
+    }
+
+    /// Counts an occurrence, unless it may be the last one still.
+    fn count(&mut self, source: Source, since: Timestamp, now: Timestamp) {
         if (source == Source::Record || self.may_be_inherited) && self.relapses.occurrences() > 0 {
             self.relapses.prolong(now);
         } else {
-            self.relapses.begin(self.found.map_or(now, |problem| problem.since), now);
+            self.relapses.begin(since, now);
+        }
+    }
+
+    /// Counts an occurrence that has shown as another problem until it `ended`. This one has not been seen to end with that.
+    pub fn count_disguised(&mut self, ended: Timestamp) {
+        if !self.is_found() {
+            self.count(Source::Own, ended, ended);
+            self.inherit();
         }
     }
 
@@ -176,12 +199,12 @@ impl Track {
     /// Takes the problem for absent, because it is planned. If it outlasts that, it begins then.
     pub fn excuse(&mut self, now: Timestamp) {
         self.relapses.review(now);
-        self.end();
+        *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
     }
 
-    /// Forgets the problem, but not how often it has returned.
+    /// Forgets the problem, but not how often it has returned, nor that it may go on unseen.
     fn end(&mut self) {
-        *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+        *self = Self { relapses: self.relapses, may_be_inherited: self.may_be_inherited, ..Self::SEEN_ABSENT };
     }
 
     /// Moves the beginning of a new problem back to its first sign.
@@ -268,11 +291,6 @@ impl Track {
     /// Returns whether it is going on, or the last occurrence that an earlier run has counted may be.
     pub fn may_go_on(&self) -> bool {
         self.is_active || (self.may_be_inherited && self.relapses.occurrences() > 0)
-    }
-
-    /// Returns whether it was there when it was last seen.
-    pub fn was_last_seen_present(&self) -> bool {
-        self.may_be_inherited || self.problem().is_some_and(|problem| problem.clearing_since.is_none())
     }
 
     /// Returns whether it is not active only because it has been out of sight.

@@ -106,7 +106,7 @@ impl Tracks {
             let may_have_returned_with_it = track.may_go_on_unseen() && evidence.contact().answers();
             let is_too_early = has_yet_to_serve && (is_opening || may_have_returned_with_it);
             match diagnosis.if_answering(node, finding) {
-                Finding::Absent if is_too_early && !track.is_found() => Finding::Unknown,
+                Finding::Absent | Finding::Hidden if is_too_early && !track.is_found() => Finding::Unknown,
                 finding => finding,
             }
         };
@@ -124,7 +124,6 @@ impl Tracks {
         let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
         let tracks = &mut self.nodes[node];
-        let were_going_on = tracks.while_answering_mut().map(|track| track.was_last_seen_present());
         if let Some(since) = diagnosis.runs_apart_since(node) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
             tracks.cut_off.backdate(Some(since));
@@ -154,14 +153,9 @@ impl Tracks {
         tracks.slow.update_from(source_of_slowness, Key::Slow(node), seen(&tracks.slow, slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
-        // What was wrong with a process has ended with it.
+        // What was wrong with a process has ended with it, though it may return with the next one.
         if evidence.is_refused() && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
-        }
-        // But it has not been seen to end. If the node returns with it, that is no relapse.
-        if evidence.contact() == Contact::Lost {
-            let unfinished = tracks.while_answering_mut().into_iter().zip(were_going_on).filter(|(_, was)| *was);
-            unfinished.for_each(|(track, _)| track.inherit());
         }
     }
 

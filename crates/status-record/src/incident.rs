@@ -89,7 +89,7 @@ impl Kind {
             (Self::Lagging, &[node]) => Key::Lagging(node),
             (Self::Unstable, &[node]) => Key::Unstable(node),
             (Self::Misconfigured, &[node]) => Key::Misconfigured(node),
-            (Self::LinkCut, &[one, other]) => Key::Link(one.min(other), one.max(other)),
+            (Self::LinkCut, &[one, other]) => Key::between(one, other),
             _ => return None,
         })
     }

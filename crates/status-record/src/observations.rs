@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use failover::{Duration, Timestamp};
 use monitor::{
     Experience, FAILING_IS_FORGOTTEN_AFTER, FailsAt, Failures, Key, Needs, Observation, Recorded, Scope, Status,
+    link_between,
 };
 
 use crate::recurrence::recurs;
@@ -74,7 +75,7 @@ impl History {
 
         for cut in &self.recurring_links {
             if let [one, other] = positions.of_subject(cut)[..] {
-                recorded.recurring_links.insert((one.min(other), one.max(other)));
+                recorded.recurring_links.insert(link_between(one, other));
             }
         }
         experience.stops_recur =

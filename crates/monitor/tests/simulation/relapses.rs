@@ -1,6 +1,6 @@
 //! Faults that come and go, while something else hides them or gives them another look.
 
-use monitor::{Key, Sight};
+use monitor::{Key, Observation, Sight};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Effect};
@@ -77,6 +77,33 @@ fn a_cut_that_outlasts_the_restarts_of_one_end_is_over_with_its_repair() {
     }
 }
 
+/// Regression test: it counted as the isolation of the follower, and once more after each restart.
+#[test]
+fn a_cut_from_the_leader_that_outlasts_a_restart_of_each_end_is_over_with_its_repair() {
+    let cut = (1, CutFrom(0));
+    for (mut page, gone_for) in (2..8).flat_map(|gone_for| pages().map(|page| (page, gone_for))) {
+        for end in [0, 1] {
+            pass_with(&mut page, &[cut], 28);
+            pass_with(&mut page, &[cut, (end, Killed)], gone_for);
+        }
+        pass_with(&mut page, &[cut], 10);
+        pass_with(&mut page, &[], 20);
+        assert_eq!(problems(&page), [], "{gone_for}");
+    }
+}
+
+/// Regression test: the third cut was taken for the second, and the third node was "safe to stop".
+#[test]
+fn a_cut_that_had_ended_before_a_restart_of_one_end_is_a_relapse_if_that_returns_with_it() {
+    for mut page in pages() {
+        relapse(&mut page, CUT, 2);
+        pass_with(&mut page, &[(1, Killed)], 8);
+        relapse(&mut page, CUT, 1);
+        page.pass(10);
+        assert_eq!((problems(&page), page.status().may_fail()), (vec![Key::Link(1, 2)], Some(0)));
+    }
+}
+
 /// Regression test: its crashes were forgotten while it was cut off.
 #[test]
 fn an_unstable_node_earns_no_trust_while_it_has_another_problem() {
@@ -134,13 +161,18 @@ fn an_unstable_node_earns_no_trust_while_bookings_are_stopped() {
 #[test]
 fn a_page_without_a_gateway_counts_only_the_time_that_it_has_watched_unless_it_has_slept_for_a_minute() {
     for (asleep, expected) in [(55, vec![Key::Unstable(2)]), (70, vec![])] {
-        let mut page = calm_page();
-        relapse(&mut page, (2, Killed), 4);
-        page.sight = Sight::Paused;
-        page.pass(asleep);
-        page.sight = Sight::Clear;
-        page.pass(25);
-        assert_eq!(problems(&page), expected);
+        let mut having_lost_it = after(0, &[]);
+        having_lost_it.gateways.clear();
+        having_lost_it.hear(vec![Observation::Recorded(None)]);
+
+        for mut page in [calm_page(), having_lost_it] {
+            relapse(&mut page, (2, Killed), 4);
+            page.sight = Sight::Paused;
+            page.pass(asleep);
+            page.sight = Sight::Clear;
+            page.pass(25);
+            assert_eq!(problems(&page), expected);
+        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use monitor::{Advice, Contact, Failing, Fault, Key, NodeStatus, Problem, Remedy, Status};
+use monitor::{Advice, Contact, Failing, Fault, Key, NodeStatus, Problem, Remedy, Status, link_between};
 
 use crate::configuration::NodeAddress;
 use crate::node::{HEALTH_PATH, Node};
@@ -74,8 +74,7 @@ impl Log {
         let position = |before: usize| addresses().position(|address| *address == self.listed[before]);
         let moved = |(key, line): (Key, String)| {
             let Key::Link(one, other) = key else { return Some((key, line)) };
-            let (one, other) = (position(one)?, position(other)?);
-            let (one, other) = (one.min(other), one.max(other));
+            let (one, other) = link_between(position(one)?, position(other)?);
             Some((Key::Link(one, other), of_link(one, other, nodes)))
         };
         // A member that has joined the list may still be down. One that has not is logged again.
