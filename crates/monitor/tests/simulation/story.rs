@@ -129,7 +129,7 @@ impl Fault {
 }
 
 pub fn stories() -> impl Strategy<Value = Story> {
-    (prop::sample::select(&[3, 3, 4, 5][..]), 0..=3_usize).prop_flat_map(|(size, gateways)| {
+    sites().prop_flat_map(|(size, gateways)| {
         let faults = prop::collection::vec(fault(size, gateways), 0..=3);
         let copies = prop::sample::select(vec![0, 0, 0, 1, size - 2, size - 1]);
         let people = (any::<bool>(), prop::option::weighted(0.25, 0..90_u64));
@@ -232,7 +232,7 @@ pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
 
 /// Stories in which one node or link has a fault that recurs, or that lasts and hits every request.
 pub fn stories_with_one_fault() -> impl Strategy<Value = Story> {
-    (prop::sample::select(&[3, 3, 4, 5][..]), 0..=3_usize).prop_flat_map(|(size, gateways)| {
+    sites().prop_flat_map(|(size, gateways)| {
         let is_plain = |fault: &Fault| fault.recurs() || (fault.course == Course::Lasting && !fault.comes_and_goes());
         (fault(size, gateways).prop_filter("passes", is_plain), any::<u64>()).prop_map(move |(fault, seed)| Story {
             size,
@@ -243,6 +243,11 @@ pub fn stories_with_one_fault() -> impl Strategy<Value = Story> {
             ..Story::default()
         })
     })
+}
+
+/// Draws how many nodes and how many gateways there are.
+fn sites() -> impl Strategy<Value = (usize, usize)> {
+    (prop::sample::select(&[3, 3, 4, 5][..]), 0..=3_usize)
 }
 
 fn fault(size: usize, gateways: usize) -> impl Strategy<Value = Fault> {

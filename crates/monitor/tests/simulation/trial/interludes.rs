@@ -84,15 +84,12 @@ impl Trial<'_> {
     fn watch(&mut self, seconds: u64) -> Verdict {
         for _ in 0..seconds {
             self.pass(1);
-            self.bookings_are_as_said()?;
-            self.alerts_are_true()?;
-            self.no_innocent_node_is_blamed()?;
+            self.what_is_said_is_true()?;
             // A firewall that has only hidden a follower will stop bookings now that this leads, whatever else is stopped.
             let worst = self.at_its_worst();
             let is_doomed = worst.leader().is_some_and(|leader| worst.has(leader, Defect::Firewalled));
-            if !is_doomed && self.has_news() {
-                self.what_is_called_spare_can_be_stopped()?;
-                self.the_first_remedy_makes_nothing_worse()?;
+            if !is_doomed {
+                self.what_is_advised_is_safe()?;
             }
         }
         Ok(())
