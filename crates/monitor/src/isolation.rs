@@ -18,6 +18,8 @@ use crate::{Fault, Key};
 pub struct Isolation {
     /// The peers to which its links have failed since then.
     lost_peers: BTreeSet<usize>,
+    /// One of these links has been a problem of its own meanwhile, and was counted as that.
+    has_known_cut: bool,
     /// When its links were last not known to work, if that was a moment ago.
     unsound_at: Option<Timestamp>,
 }
@@ -51,8 +53,9 @@ impl Tracks {
         }
 
         let is_failing = |peer: &usize| diagnosis.failing_links.contains(&link_between(node, *peer));
-        let lost = &mut self.nodes[node].isolation.lost_peers;
+        let Isolation { lost_peers: lost, has_known_cut, .. } = &mut self.nodes[node].isolation;
         lost.extend(diagnosis.witnesses().filter(is_failing));
+        *has_known_cut |= lost.iter().any(|peer| self.links.is_cut(link_between(node, *peer)));
 
         // The link may be cut in one direction, which only its other end would show.
         let works = |peer: &usize| {
@@ -67,10 +70,11 @@ impl Tracks {
     /// The cut of a single link has shown as an isolation because its other end was the leader. It counts for the link too, since the next
     /// one may come under another leader.
     fn end_isolation(&mut self, node: usize) {
-        let lost = Vec::from_iter(take(&mut self.nodes[node].isolation.lost_peers));
+        let isolation = &mut self.nodes[node].isolation;
+        let (lost, is_counted) = (Vec::from_iter(take(&mut isolation.lost_peers)), take(&mut isolation.has_known_cut));
         let [peer] = lost[..] else { return };
         let isolations = self.nodes[node].cut_off.relapses;
-        if isolations.occurrences() > 0 {
+        if isolations.occurrences() > 0 && !is_counted {
             self.links.count_disguised_cut(link_between(node, peer), isolations.changed_at());
         }
     }

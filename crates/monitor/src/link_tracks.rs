@@ -122,8 +122,13 @@ impl Tracks {
         let keeps_being_cut_off =
             |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.relapses.recurs());
         let is_held_against_end = keeps_being_cut_off(link.0) || keeps_being_cut_off(link.1);
+        let is_newly_cut_off = |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.is_new_problem());
         let Some(track) = self.links.tracks.get_mut(&link) else { return };
 
+        // A cut that shows as an isolation is counted when that ends, which must not be too late for the earlier ones.
+        if diagnosis.failing_links.contains(&link) && (is_newly_cut_off(link.0) || is_newly_cut_off(link.1)) {
+            track.relapses.prolong(now);
+        }
         // A link whose end is gone, and not merely out of the observer's reach, neither fails nor works.
         if is_gone(link.0) || is_gone(link.1) {
             track.relapses.prolong_if_recurring(now);

@@ -132,10 +132,8 @@ impl Track {
 
     /// Counts an occurrence that has shown as another problem until it `ended`. This one has not been seen to end with that.
     pub fn count_disguised(&mut self, ended: Timestamp) {
-        if !self.is_found() {
-            self.count(Source::Own, ended, ended);
-            self.inherit();
-        }
+        self.count(Source::Own, ended, ended);
+        self.inherit();
     }
 
     fn find(&mut self, key: Key, fault: Fault, now: Timestamp) {
@@ -291,6 +289,11 @@ impl Track {
     /// Returns whether it is going on, or the last occurrence that an earlier run has counted may be.
     pub fn may_go_on(&self) -> bool {
         self.is_active || (self.may_be_inherited && self.relapses.occurrences() > 0)
+    }
+
+    /// Returns whether it has been out of sight, and not been seen absent since.
+    pub const fn may_be_inherited(&self) -> bool {
+        self.may_be_inherited
     }
 
     /// Returns whether it is not active only because it has been out of sight.

@@ -107,6 +107,10 @@ impl Tracks {
             let is_too_early = has_yet_to_serve && (is_opening || may_have_returned_with_it);
             match diagnosis.if_answering(node, finding) {
                 Finding::Absent | Finding::Hidden if is_too_early && !track.is_found() => Finding::Unknown,
+                // A node that has returned only in part has not shown that it is rid of its problem.
+                Finding::Absent if track.may_be_inherited() && evidence.contact() == Contact::Irregular => {
+                    Finding::Hidden
+                }
                 finding => finding,
             }
         };

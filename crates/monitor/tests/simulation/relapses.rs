@@ -135,6 +135,54 @@ fn a_link_that_keeps_cutting_off_a_follower_is_still_expected_to_fail_under_anot
     }
 }
 
+/// Regression test: the cut was counted neither as the isolation, which had ended, nor as that of a link, for which it ended too soon.
+#[test]
+fn a_cut_counts_once_if_the_leader_changes_while_it_lasts() {
+    let cut = (2, CutFrom(0));
+    for (leaders, goes_on_for) in [2, 10].into_iter().flat_map(|seconds| [([0, 1], seconds), ([1, 0], seconds)]) {
+        for mut page in pages() {
+            for count in 1..=3 {
+                page.cluster.hand_over_to(leaders[0]);
+                page.pass(5);
+                pass_with(&mut page, &[cut], 20);
+                page.cluster.hand_over_to(leaders[1]);
+                page.pass(goes_on_for);
+                pass_with(&mut page, &[], 12);
+                assert_eq!(problems(&page).is_empty(), count < 3, "{leaders:?} {goes_on_for} {count}");
+            }
+        }
+    }
+}
+
+/// Regression test: more than a minute lay between the ends of two cuts, so the link never had a second one.
+#[test]
+fn long_cuts_from_the_leader_are_still_expected_under_another_leader() {
+    for mut page in pages() {
+        for _ in 0..3 {
+            pass_with(&mut page, &[(2, CutFrom(0))], 45);
+            pass_with(&mut page, &[], 25);
+        }
+        page.cluster.hand_over_to(1);
+        relapse(&mut page, (2, CutFrom(0)), 1);
+        page.pass(25);
+        assert_eq!((problems(&page), page.status().may_fail()), (vec![Key::Link(0, 2)], Some(0)));
+    }
+}
+
+/// Regression test: it looked dead for a second after each, and then well, and so became unstable.
+#[test]
+fn a_node_that_refuses_its_checks_has_no_relapse_when_the_page_wakes_up() {
+    let mut page = calm_page();
+    for _ in 0..2 {
+        pass_with(&mut page, &[(2, Requests(Class::Checks, Effect::Refuse, 100))], 30);
+        page.sight = Sight::Paused;
+        page.pass(20);
+        page.sight = Sight::Clear;
+    }
+    page.pass(15);
+    assert_eq!(problems(&page), [Key::FailingCalls(2)]);
+}
+
 #[test]
 fn the_link_of_a_follower_that_it_has_kept_cutting_off_is_no_further_problem_after_its_repair() {
     for mut page in pages() {
