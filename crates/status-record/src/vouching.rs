@@ -7,12 +7,15 @@ use std::ops::Range;
 
 use crate::incident::Topic;
 use crate::refutation::{SHORTEST_REFUTATION_MS, unrefuted_times};
-use crate::witness::{Witness, widened};
-use crate::{Incident, Kind, Spans};
+use crate::witness::{FINDS_ALL_WITHIN_MS, Witness, widened};
+use crate::{Incident, Kind, OPEN, Spans};
 
 /// A gateway that has wrongly missed a node for this long may have overlooked a relapse.
 const RELAPSE_HIDES_IN_MS: u64 = 6_000;
 pub(crate) const RELAPSE_COUNTS_FOR_MS: u64 = monitor::STABLE_AFTER.as_millis() as u64;
+/// The problems whose relapses make a node unstable.
+const RELAPSING: [Kind; 6] =
+    [Kind::Down, Kind::Unreachable, Kind::CutOff, Kind::FailingCalls, Kind::Lagging, Kind::Slow];
 
 /// The relapses for which a gateway finds a node unstable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,7 +56,8 @@ impl<'a> Vouching<'a> {
     pub fn in_doubt(&self, witness: &Witness, count: Count) -> Spans {
         let mut times = self.partings(witness, count);
         if !count.is_of_own_way {
-            times.extend(self.doubtful_outages(witness, count));
+            times.extend(self.mistaken_outages(witness));
+            times.extend(self.missed_by_pausing(witness, count));
         }
         times.into_iter().map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
     }
@@ -71,14 +75,33 @@ impl<'a> Vouching<'a> {
         witness.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(is_parted).map(Incident::span).collect()
     }
 
-    /// Returns the times in which a witness has seen the node down, and may have overlooked a relapse: in a pause, or by missing the
-    /// node while it was not really down.
-    fn doubtful_outages(&self, witness: &Witness, count: Count) -> Vec<Range<u64>> {
-        let is_in_doubt = |time: &Range<u64>| {
-            let has_paused = witness.pauses().any(|pause| pause.end > count.from && pause.start < time.end);
-            has_paused || witness.mistaken_ms(time.clone(), self.really_down()) >= RELAPSE_HIDES_IN_MS
+    /// Returns the times in which a witness has missed the node while that was not really down.
+    fn mistaken_outages(&self, witness: &Witness) -> Vec<Range<u64>> {
+        let is_mistaken =
+            |time: &Range<u64>| witness.mistaken_ms(time.clone(), self.really_down()) >= RELAPSE_HIDES_IN_MS;
+        witness.times_of(&(Kind::Down, self.nodes.to_vec())).filter(is_mistaken).collect()
+    }
+
+    /// Returns the pauses of a witness, in which it may have overlooked a relapse, and the node's problems since, which it may therefore
+    /// have counted short. A gateway that shares a machine with the node pauses in each relapse.
+    ///
+    /// A pause is left out if the witness had found the node well before, at a time when the other gateway must have had a relapse.
+    fn missed_by_pausing(&self, witness: &Witness, count: Count) -> Vec<Range<u64>> {
+        let watched: Spans = self.nodes.iter().flat_map(|node| witness.times_of_watching(node)).collect();
+        let pauses = watched.gaps(count.from..witness.heard_at.max(count.from));
+        let pauses = Vec::from_iter(pauses.iter().filter(|pause| pause.end - pause.start >= SHORTEST_REFUTATION_MS));
+        let Some(first) = pauses.first() else { return Vec::new() };
+
+        let topics = RELAPSING.map(|kind| (kind, self.nodes.to_vec()));
+        let problems: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
+        let had_relapse = |time: &Range<u64>| {
+            time.end - time.start >= if time.start == count.from { FINDS_ALL_WITHIN_MS } else { RELAPSE_COUNTS_FOR_MS }
         };
-        witness.times_of(&(Kind::Down, self.nodes.to_vec())).filter(is_in_doubt).collect()
+        let well = watched.without(&problems);
+        let knows_better_from = well.within(count.from..OPEN).find(had_relapse).map_or(OPEN, |time| time.end);
+
+        let later_problems = problems.iter().filter(|problem| problem.end > first.start);
+        pauses.iter().filter(|pause| pause.start < knows_better_from).cloned().chain(later_problems).collect()
     }
 
     fn really_down(&self) -> &Spans {

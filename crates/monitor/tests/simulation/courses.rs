@@ -4,8 +4,11 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
 use crate::cluster::{Class, Defect, Effect};
-use crate::story::{Course, Fault, Mishap, Story, stories, stories_with_hints, stories_with_mishaps, terse_stories};
-use crate::trial::interludes::{stories_with_interludes, tell_with};
+use crate::story::{
+    Course, Fault, Mishap, Story, stories, stories_with_hints, stories_with_mishaps, stories_with_shared_machine,
+    terse_stories,
+};
+use crate::trial::interludes::{Event, Interlude, stories_with_interludes, tell_with};
 use crate::trial::tell;
 
 #[test]
@@ -26,6 +29,14 @@ fn the_monitor_is_true_if_followers_do_not_forward_bookings() {
 #[test]
 fn the_monitor_is_true_whatever_happens_to_a_gateway() {
     check(stories_with_mishaps(), 1, 300);
+}
+
+#[test]
+fn a_page_that_opens_knows_of_a_node_that_keeps_failing_together_with_a_gateway() {
+    let result = runner(1, 40).run(&(stories_with_shared_machine(), 0..40_u64), |(story, after)| {
+        tell_with(&story, &[Interlude { after, event: Event::Reload, lasts: 1 }])
+    });
+    assert!(result.is_ok(), "{result:?}");
 }
 
 #[test]

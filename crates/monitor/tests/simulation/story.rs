@@ -230,6 +230,21 @@ pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
     })
 }
 
+/// Stories in which a node shares its machine with a gateway, so that this is away whenever the node is, and perhaps a little longer.
+pub fn stories_with_shared_machine() -> impl Strategy<Value = Story> {
+    let of_machine = |story: &Story| story.gateways > 1 && story.faults[0].recurs();
+    let defect = prop::sample::select(&[Defect::Killed, Defect::Frozen][..]);
+    let stories = stories_with_one_fault().prop_filter("no such machine", of_machine);
+    (stories, defect, 0..4_u64).prop_map(|(story, defect, later)| {
+        let fault = Fault { defect, ..story.faults[0] };
+        let course = match fault.course {
+            Course::Recurring { on, off } => Course::Recurring { on: on + later, off: off - later },
+            course => course,
+        };
+        Story { faults: vec![fault], mishap: Some((Mishap::Dead(1), fault.begins, course)), ..story }
+    })
+}
+
 /// Stories in which one node or link has a fault that recurs, or that lasts and hits every request.
 pub fn stories_with_one_fault() -> impl Strategy<Value = Story> {
     sites().prop_flat_map(|(size, gateways)| {

@@ -20,7 +20,7 @@ fn a_node_stays_unstable_for_its_failed_calls_over_a_restart_of_their_gateway() 
 fn a_gateway_that_has_paused_does_not_refute_that_a_node_is_unstable_within_a_minute_of_missing_it() {
     let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 236)]);
     let rebooted = gateway(&[(Watched, 1, 130), (Down, 100, 104), (Watched, 144, NOW), (Down, 172, 176)]);
-    assert!(facts(&[&watchful, &rebooted]).contains(&(Unstable, 172, 236)));
+    assert!(facts(&[&watchful, &rebooted]).contains(&(Unstable, 130, 236)));
 
     let watchful = gateway(&[(Watched, 1, NOW), (Unstable, NOW - 90, NOW)]);
     let all = history(&[
@@ -28,6 +28,38 @@ fn a_gateway_that_has_paused_does_not_refute_that_a_node_is_unstable_within_a_mi
         &gateway(&[(Watched, 1, NOW - 60), (Watched, NOW - 45, NOW), (Down, NOW - 18, NOW - 14)]),
     ]);
     assert!(all.open().any(|one| one.kind == Unstable));
+}
+
+/// Regression test: it was "one may fail" between the freezes, and stopping another node stopped bookings.
+#[test]
+fn a_gateway_that_freezes_together_with_a_node_does_not_refute_that_it_is_unstable() {
+    let runs = [(Watched, 1, 100), (Watched, 108, 130), (Watched, 138, 160), (Watched, 168, NOW)];
+    for relapses in [&[(Down, 100, 108), (Down, 130, 138), (Down, 160, 168)][..], &[]] {
+        let watchful = gateway(&[&[(Watched, 1, NOW)], relapses, &[(Unstable, 100, 228)]].concat());
+        let facts = facts(&[&watchful, &gateway(&runs)]);
+        assert!(facts.contains(&(Unstable, 100, 228)), "{facts:?}");
+    }
+}
+
+#[test]
+fn a_gateway_that_has_missed_one_of_three_relapses_does_not_refute_that_a_node_is_unstable() {
+    for (kind, missed) in [Down, Slow, Lagging, CutOff].into_iter().flat_map(|kind| [0, 1, 2].map(|one| (kind, one))) {
+        let mut relapses = Vec::from([100, 140, 180].map(|began| (kind, began, began + 14)));
+        let watchful = gateway(&[&[(Watched, 1, NOW)], &relapses[..], &[(Unstable, 100, 254)]].concat());
+
+        let (_, began, ended) = relapses.remove(missed);
+        let redeployed = gateway(&[&[(Watched, 1, began - 2), (Watched, ended, NOW)], &relapses[..]].concat());
+        let facts = facts(&[&watchful, &redeployed]);
+        assert!(facts.iter().any(|fact| matches!(fact, (Unstable, ..=180, 254))), "{missed}: {facts:?}");
+    }
+}
+
+#[test]
+fn a_gateway_that_has_since_found_a_node_well_for_a_minute_refutes_that_it_is_unstable_despite_its_pauses() {
+    let flapping = gateway(&[(Watched, 1, NOW), (Unstable, 100, 500)]);
+    let facts = facts(&[&flapping, &gateway(&[(Watched, 1, 100), (Watched, 110, 300), (Watched, 310, NOW)])]);
+    let unstable = Vec::from_iter(facts.into_iter().filter(|fact| fact.0 == Unstable));
+    assert_eq!(unstable, [(Unstable, 100, 170), (Unstable, 300, 310)]);
 }
 
 /// Regression test: the line between two sites kept failing, and the node at the smaller one was counted on.
