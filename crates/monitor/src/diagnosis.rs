@@ -8,7 +8,7 @@ use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
 use crate::peers::Peers;
 use crate::policy::{ELECTS_WITHIN, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
-use crate::problem::{Link, link_between};
+use crate::problem::link_between;
 use crate::status::majority;
 use crate::track::Finding;
 use crate::unlisted::Unlisted;
@@ -400,10 +400,9 @@ impl<'a> Diagnosis<'a> {
         is_tested && !self.nodes[node].tests().is_empty() && !self.unproven_links.iter().any(is_own)
     }
 
-    /// Returns whether both ends of a link have given their reports, and neither doubts the other.
-    pub fn proves_link(&self, (one, other): Link) -> bool {
-        let has_reported = |node: usize| self.nodes.get(node).is_some_and(|node| node.report().is_some());
-        has_reported(one) && has_reported(other) && !self.unproven_links.contains(&(one, other))
+    /// Returns whether both ends of a link have given their reports.
+    pub fn have_reported(&self, (one, other): (usize, usize)) -> bool {
+        [one, other].iter().all(|node| self.nodes.get(*node).is_some_and(|node| node.report().is_some()))
     }
 
     /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either. A

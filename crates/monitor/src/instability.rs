@@ -162,12 +162,20 @@ impl Tracks {
         }
     }
 
-    /// Allows for relapses in the time of a pause that was `unwatched`. After a longer one than they count for, the observer begins anew,
-    /// like one that opens.
-    pub fn skip_pause(&mut self, unwatched: Duration, now: Timestamp) {
-        let skipped = if unwatched < STABLE_AFTER { unwatched } else { Duration::ZERO };
-        self.of_cluster_mut().for_each(|track| track.relapses.skip_pause(skipped, now));
-        self.nodes.iter_mut().for_each(|tracks| tracks[Trouble::Error].skip_pause(skipped, now));
+    /// Allows for relapses in a pause of this `length`. After a longer one than they count for, the observer begins anew, like one that opens.
+    pub fn skip_pause(&mut self, length: Duration, now: Timestamp) {
+        let skipped = if length < STABLE_AFTER { length } else { Duration::ZERO };
+        self.for_all_relapses(|relapses| relapses.skip_pause(skipped, now));
+    }
+
+    /// See [`Relapses::credit_pause`].
+    pub fn credit_pause(&mut self, watched: Duration) {
+        self.for_all_relapses(|relapses| relapses.credit_pause(watched));
+    }
+
+    fn for_all_relapses(&mut self, change: impl Fn(&mut Relapses)) {
+        self.of_cluster_mut().for_each(|track| change(&mut track.relapses));
+        self.nodes.iter_mut().for_each(|tracks| change(&mut tracks[Trouble::Error]));
     }
 
     /// Forgets what has come and gone before the observer went offline, as far as its own connection may have been the cause. That does

@@ -1,7 +1,6 @@
 //! A node that is cut off from the majority: which links it has lost, and when it has rejoined.
 
 use std::collections::BTreeSet;
-use std::mem::take;
 
 use failover::Timestamp;
 
@@ -18,8 +17,6 @@ use crate::{Fault, Key};
 pub struct Isolation {
     /// The peers to which its links have failed since then.
     lost_peers: BTreeSet<usize>,
-    /// One of these links has been a problem of its own meanwhile, and was counted as that.
-    has_known_cut: bool,
     /// When its links were last not known to work, if that was a moment ago.
     unsound_at: Option<Timestamp>,
 }
@@ -48,14 +45,21 @@ impl Tracks {
             finding => finding,
         };
         if !self.nodes[node].cut_off.is_found() {
-            self.end_isolation(node);
+            self.nodes[node].isolation.lost_peers.clear();
             return finding;
         }
 
         let is_failing = |peer: &usize| diagnosis.failing_links.contains(&link_between(node, *peer));
-        let Isolation { lost_peers: lost, has_known_cut, .. } = &mut self.nodes[node].isolation;
-        lost.extend(diagnosis.witnesses().filter(is_failing));
-        *has_known_cut |= lost.iter().any(|peer| self.links.is_cut(link_between(node, *peer)));
+        self.nodes[node].isolation.lost_peers.extend(diagnosis.witnesses().filter(is_failing));
+        let NodeTracks { cut_off, isolation: Isolation { lost_peers: lost, .. }, .. } = &self.nodes[node];
+
+        // The cut of a single link shows as an isolation if its other end is the leader. It counts for the link too, since the next
+        // one may come under another leader.
+        if let [&peer] = Vec::from_iter(lost)[..]
+            && cut_off.is_new_problem()
+        {
+            self.links.follow_disguised_cut(link_between(node, peer), is_failing(&peer), cut_off.relapses.changed_at());
+        }
 
         // The link may be cut in one direction, which only its other end would show.
         let works = |peer: &usize| {
@@ -65,18 +69,6 @@ impl Tracks {
         };
         let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
         if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
-    }
-
-    /// The cut of a single link has shown as an isolation because its other end was the leader. It counts for the link too, since the next
-    /// one may come under another leader.
-    fn end_isolation(&mut self, node: usize) {
-        let isolation = &mut self.nodes[node].isolation;
-        let (lost, is_counted) = (Vec::from_iter(take(&mut isolation.lost_peers)), take(&mut isolation.has_known_cut));
-        let [peer] = lost[..] else { return };
-        let isolations = self.nodes[node].cut_off.relapses;
-        if isolations.occurrences() > 0 && !is_counted {
-            self.links.count_disguised_cut(link_between(node, peer), isolations.changed_at());
-        }
     }
 
     /// Returns whether bookings show a majority beside a node, among peers that do not report one, as during an upgrade. A page has

@@ -33,9 +33,9 @@ impl LinkTracks {
         self.tracks.get(&link).is_some_and(|track| track.problem().is_some())
     }
 
-    /// See [`Track::count_disguised`].
-    pub fn count_disguised_cut(&mut self, link: Link, ended: Timestamp) {
-        self.tracks.entry(link).or_insert(Track::SEEN_ABSENT).count_disguised(ended);
+    /// See [`Track::follow_disguised`].
+    pub fn follow_disguised_cut(&mut self, link: Link, is_present: bool, at: Timestamp) {
+        self.tracks.entry(link).or_insert(Track::SEEN_ABSENT).follow_disguised(is_present, at);
     }
 
     /// Counts a cut that an earlier run has seen `at` this time.
@@ -70,9 +70,11 @@ impl LinkTracks {
 }
 
 impl Tracks {
-    /// Returns [`crate::Status::doubtful_links`].
-    pub fn doubtful_links(&self, diagnosis: &Diagnosis<'_>) -> BTreeSet<Link> {
-        let lately_cut = diagnosis.unproven_links.iter().filter(|link| self.links.tracks.contains_key(link));
+    /// Returns [`crate::Status::doubtful_links`]. An observer that `is_opening` cannot know which ones have lately been cut.
+    pub fn doubtful_links(&self, diagnosis: &Diagnosis<'_>, is_opening: bool) -> BTreeSet<Link> {
+        let may_have_been_cut =
+            |link: &&Link| self.links.tracks.contains_key(link) || (is_opening && diagnosis.have_reported(**link));
+        let lately_cut = diagnosis.unproven_links.iter().filter(may_have_been_cut);
         let left_open = self.left_open.iter().filter_map(|key| key.link());
         let own = diagnosis.failing_links.iter().chain(lately_cut).copied();
         sort::collect(own.chain(left_open).chain(self.cut_on_record()))
@@ -122,19 +124,14 @@ impl Tracks {
         let keeps_being_cut_off =
             |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.relapses.recurs());
         let is_held_against_end = keeps_being_cut_off(link.0) || keeps_being_cut_off(link.1);
-        let is_newly_cut_off = |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.is_new_problem());
         let Some(track) = self.links.tracks.get_mut(&link) else { return };
 
-        // A cut that shows as an isolation is counted when that ends, which must not be too late for the earlier ones.
-        if diagnosis.failing_links.contains(&link) && (is_newly_cut_off(link.0) || is_newly_cut_off(link.1)) {
-            track.relapses.prolong(now);
-        }
         // A link whose end is gone, and not merely out of the observer's reach, neither fails nor works.
         if is_gone(link.0) || is_gone(link.1) {
             track.relapses.prolong_if_recurring(now);
         }
 
-        let is_proven = diagnosis.proves_link(link);
+        let is_proven = diagnosis.have_reported(link) && !diagnosis.unproven_links.contains(&link);
         let awaits_proof = (is_opening || track.may_go_on_unseen()) && !is_proven;
         let finding = if is_cut {
             let is_one_way = diagnosis.failing_links.contains(&link)

@@ -41,8 +41,8 @@ impl Logs {
     /// Returns for each node whether it lags.
     pub fn review(&mut self, nodes: &[Evidence], tracks: &Tracks, now: Timestamp) -> Vec<Finding> {
         let leader = leader_with_majority(nodes);
-        for (replication, evidence) in self.replication.iter_mut().zip(nodes) {
-            replication.has_been_away |= evidence.contact() == Contact::Lost;
+        for (node, (replication, evidence)) in self.replication.iter_mut().zip(nodes).enumerate() {
+            replication.may_lag |= evidence.contact() == Contact::Lost || tracks.is_recorded(Key::Lagging(node));
             if let Some(facts) = evidence.facts() {
                 replication.compare(facts, leader);
             }

@@ -4,7 +4,9 @@ mod charges;
 mod maintenances;
 mod node;
 
-use failover::{Duration, Timestamp, sort};
+use std::ops::Range;
+
+use failover::{Timestamp, sort};
 
 use crate::bookings::has_other_problem;
 use crate::confirmation::Confirmation;
@@ -38,8 +40,8 @@ pub struct Monitor {
     lookout: Lookout,
     confirmation: Confirmation,
     has_read: bool,
-    /// When a gateway was last known to watch the cluster.
-    recorded_at: Option<Timestamp>,
+    /// The observer's last pause, until a record has told whether a gateway was watching in it.
+    pause: Option<Range<Timestamp>>,
     are_names_disputed: bool,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
@@ -63,7 +65,7 @@ impl Monitor {
             lookout: Lookout::new(now),
             confirmation: Confirmation::default(),
             has_read: false,
-            recorded_at: None,
+            pause: None,
             are_names_disputed: false,
             lacked_majority: None,
             led_at: None,
@@ -130,12 +132,7 @@ impl Monitor {
             }
             Observation::Read(has_succeeded) => self.has_read = has_succeeded,
             Observation::NamesDisputed(are_disputed) => self.are_names_disputed = are_disputed,
-            Observation::Recorded(recorded) => {
-                if recorded.is_some() {
-                    self.recorded_at = Some(now);
-                }
-                self.tracks.by_gateways = recorded;
-            }
+            Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
             Observation::Bookings(experience) => self.tracks.experience = experience,
             Observation::Node(node, facts) => {
                 if let Some(evidence) = self.evidence.get_mut(node) {
@@ -190,15 +187,24 @@ impl Monitor {
         }
     }
 
-    fn evaluate(&mut self, now: Timestamp) {
-        let pause = self.lookout.end_pause();
-        if !pause.is_zero() {
-            // Gateways that have watched until shortly before it have gone on, and their record tells a page what keeps failing.
-            let was_watched = self.recorded_at.is_some_and(|at| now.since(at) < pause + STABLE_AFTER);
-            let unwatched = if was_watched { Duration::ZERO } else { pause };
-            self.tracks.skip_pause(unwatched, now);
+    /// A pause earns no node or link any trust, except for the part in which the gateways have watched. Their record tells a page what
+    /// keeps failing.
+    fn review_pause(&mut self, now: Timestamp) {
+        let length = self.lookout.end_pause();
+        if !length.is_zero() {
+            self.tracks.skip_pause(length, now);
+            self.pause = Some(now.saturating_sub(length)..now);
         }
 
+        if let Some(recorded) = &self.tracks.by_gateways
+            && let Some(pause) = self.pause.take_if(|pause| recorded.read_at >= pause.end)
+        {
+            self.tracks.credit_pause(pause.end.since(pause.start.max(recorded.watched_since)));
+        }
+    }
+
+    fn evaluate(&mut self, now: Timestamp) {
+        self.review_pause(now);
         self.review_evidence(now);
 
         let logs = self.logs.review(&self.evidence, &self.tracks, now);
@@ -359,7 +365,7 @@ impl Monitor {
             unlisted_ids: unlisted_ids.or(is_complete.then(Vec::new)),
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
-            doubtful_links: self.tracks.doubtful_links(diagnosis),
+            doubtful_links: self.tracks.doubtful_links(diagnosis, self.lookout.is_opening()),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,
         };

@@ -14,16 +14,24 @@ pub struct Relapses {
     first: Timestamp,
     /// When it last began or ended, moved on by the time for which it could not be seen since.
     changed: Timestamp,
+    /// By how much the observer's last pause has moved that on, if nothing has changed since.
+    paused: Duration,
     reviewed: Option<Timestamp>,
 }
 
 impl Relapses {
-    pub const NONE: Self =
-        Self { occurrences: 0, confirmed: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO, reviewed: None };
+    pub const NONE: Self = Self {
+        occurrences: 0,
+        confirmed: 0,
+        first: Timestamp::ZERO,
+        changed: Timestamp::ZERO,
+        paused: Duration::ZERO,
+        reviewed: None,
+    };
 
     /// Returns those of a problem that was known to recur `at` this time.
     pub const fn recurring(at: Timestamp) -> Self {
-        Self { occurrences: RECURS_FROM, confirmed: RECURS_FROM, first: at, changed: at, reviewed: None }
+        Self { occurrences: RECURS_FROM, confirmed: RECURS_FROM, first: at, changed: at, ..Self::NONE }
     }
 
     /// Counts an occurrence that has been seen `since` then.
@@ -32,7 +40,7 @@ impl Relapses {
             self.first = since;
         }
         self.occurrences += 1;
-        self.changed = now;
+        self.prolong(now);
     }
 
     pub fn end(&mut self, now: Timestamp) {
@@ -40,7 +48,7 @@ impl Relapses {
         if self.occurrences == 0 {
             self.begin(now, now);
         }
-        self.changed = now;
+        self.prolong(now);
     }
 
     pub const fn confirm(&mut self) {
@@ -54,7 +62,7 @@ impl Relapses {
 
     /// Records that the problem is there at this moment, without counting that as another occurrence.
     pub fn prolong(&mut self, now: Timestamp) {
-        self.changed = now;
+        (self.changed, self.paused) = (now, Duration::ZERO);
     }
 
     /// Begins the minute anew in which a problem that recurs has to stay away.
@@ -64,9 +72,15 @@ impl Relapses {
         }
     }
 
-    /// Leaves out a pause of the observer. The time that was `unwatched` has earned a problem that recurs no trust.
-    pub fn skip_pause(&mut self, unwatched: Duration, now: Timestamp) {
-        self.skip(if self.recurs() { unwatched } else { Duration::ZERO }, now);
+    /// Leaves out a pause of the observer, which has earned a problem that recurs no trust.
+    pub fn skip_pause(&mut self, length: Duration, now: Timestamp) {
+        self.paused = if self.recurs() { length } else { Duration::ZERO };
+        self.skip(self.paused, now);
+    }
+
+    /// Counts so much of that pause after all, because somebody else has `watched` in it.
+    pub fn credit_pause(&mut self, watched: Duration) {
+        self.changed = self.changed.saturating_sub(watched.min(std::mem::take(&mut self.paused)));
     }
 
     /// Takes the time until `now` as reviewed, of which so much was `unseen`.

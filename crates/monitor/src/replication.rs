@@ -14,8 +14,8 @@ pub struct Replication {
     is_lagging: Option<bool>,
     /// How many committed entries it had not applied when it was last checked.
     lag: Option<u64>,
-    /// The observer has seen the node lost.
-    pub has_been_away: bool,
+    /// The node has been lost, or a gateway has found it lagging, since the observer began to watch. Until then it is taken to keep up.
+    pub may_lag: bool,
 }
 
 /// A node has applied more than its leader has committed. That is so for a moment if it was checked last. It stays so if the others

@@ -100,13 +100,16 @@ impl Track {
                 self.clear(key, now);
             }
             Finding::Hidden => {
-                self.may_be_inherited |= self.is_active && !is_clearing;
+                self.lose_sight();
                 self.clear(key, now);
             }
             Finding::Unknown if is_clearing => self.clear(key, now),
             Finding::Unknown if self.is_active => {}
             Finding::Unknown => self.found = None,
             Finding::Present(fault) | Finding::Certain(fault) => {
+                if is_clearing {
+                    self.relapses.prolong(now);
+                }
                 self.find(key, fault, now);
                 let has_held = finding == Finding::Certain(fault) || now.since(self.found_at) >= hold;
                 if has_held && !self.is_active {
@@ -114,6 +117,10 @@ impl Track {
                 }
             }
         }
+    }
+
+    fn lose_sight(&mut self) {
+        self.may_be_inherited |= self.problem().is_some_and(|problem| problem.clearing_since.is_none());
     }
 
     fn activate(&mut self, source: Source, now: Timestamp) {
@@ -130,10 +137,18 @@ impl Track {
         }
     }
 
-    /// Counts an occurrence that has shown as another problem until it `ended`. This one has not been seen to end with that.
-    pub fn count_disguised(&mut self, ended: Timestamp) {
-        self.count(Source::Own, ended, ended);
-        self.inherit();
+    /// Follows an occurrence that shows as another problem, which last began or ended `at` this time. It counts once, also if it
+    /// then shows as this one.
+    pub fn follow_disguised(&mut self, is_present: bool, at: Timestamp) {
+        if self.is_active {
+            return;
+        }
+        if is_present {
+            self.count(Source::Own, at, at);
+            self.inherit();
+        } else {
+            self.relapses.end(at);
+        }
     }
 
     fn find(&mut self, key: Key, fault: Fault, now: Timestamp) {
@@ -246,6 +261,9 @@ impl Track {
     /// Forgets the time before a gap, except how often the problem has returned. An unconfirmed one may have been the observer's own.
     pub fn interrupt(&mut self, now: Timestamp) {
         let kept = self.found.filter(|problem| problem.is_confirmed);
+        if kept.is_some() {
+            self.lose_sight();
+        }
         let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
         *self =
             Self { found, found_at: now, kind_since: now, is_active: found.is_some(), was_seen_absent: false, ..*self };

@@ -27,7 +27,8 @@ impl History {
         let positions = Positions::of(keys);
         let is_recent = self.is_recent(now_ms);
 
-        let mut recorded = Recorded { read_at: now, ..Recorded::default() };
+        let watched_since = self.watched.iter().last().map_or(now, |time| ago(now_ms.saturating_sub(time.start)));
+        let mut recorded = Recorded { watched_since, read_at: now, ..Recorded::default() };
         let mut experience = Experience { unserved: self.unserved, ..Experience::default() };
         for incident in self.open() {
             let nodes = positions.of_subject(incident);

@@ -30,7 +30,7 @@ impl Monitor {
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
         // An absence in a maintenance is no problem, but leaves as much to catch up with.
-        let may_lag = has_had_problem || self.logs.of_node(node).has_been_away;
+        let may_lag = has_had_problem || self.logs.of_node(node).may_lag;
         let has_yet_to_catch_up =
             may_lag && evidence.facts().is_some_and(|facts| self.logs.of_node(node).is_unproven(facts));
         // Only the followers' logs show whether anybody still writes through a leader that has fallen silent.

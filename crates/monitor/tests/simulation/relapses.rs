@@ -4,6 +4,7 @@ use monitor::{Key, Observation, Sight};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Effect};
+use crate::gateway::Gateway;
 use crate::page::Page;
 use crate::rules::{after, problems};
 use crate::witnesses::calm_page;
@@ -299,6 +300,35 @@ fn a_page_that_was_offline_trusts_a_node_again_that_the_gateway_has_found_well_m
     page.are_records_blocked = false;
     page.pass(25);
     assert_eq!(problems(&page), []);
+}
+
+/// Regression test: "One may fail" 11 s after the page had last seen the node crash, as far as it could watch.
+#[test]
+fn a_page_that_was_blind_because_its_only_gateway_was_down_still_expects_the_relapses_of_a_node() {
+    let mut page = after(0, &[]);
+    relapse(&mut page, (2, Killed), 3);
+    (page.gateways[0].is_running, page.sight) = (false, Sight::Offline { has_network: true });
+    page.read_records();
+    page.pass(45);
+
+    // It has no state.
+    (page.gateways[0], page.sight) = (Gateway::start(0, &page.cluster, page.now), Sight::Clear);
+    page.pass(30);
+    assert_eq!(problems(&page), [Key::Unstable(2)]);
+    page.pass(35);
+    assert_eq!(problems(&page), []);
+}
+
+/// Regression test: its minute ran from the end of one cut, and was over in the middle of the next.
+#[test]
+fn a_link_stays_cut_between_long_cuts() {
+    for mut page in pages() {
+        for count in 1..=6 {
+            pass_with(&mut page, &[CUT], 45);
+            pass_with(&mut page, &[], 25);
+            assert_eq!(problems(&page).is_empty(), count < 3, "{count}");
+        }
+    }
 }
 
 /// Regression test: one gateway of two had lost its way to that node, and the link stayed "cut" for two minutes.
