@@ -3,7 +3,7 @@
 //! Each kind is counted by itself, but all follow the rules here. A gateway's ledger also finds nodes that keep failing bookings.
 //! That is a verdict on one process, which ends with it, and arrives as [`crate::Experience::unstable_nodes`].
 
-use std::ops::{Index, IndexMut};
+use std::ops::{Index, IndexMut, Range};
 
 use failover::{Duration, Timestamp};
 
@@ -13,7 +13,7 @@ use crate::policy::{RECURS_FROM, STABLE_AFTER};
 use crate::relapses::Relapses;
 use crate::track::{Finding, Track};
 use crate::tracks::Tracks;
-use crate::{Contact, Fault, Key, Trouble};
+use crate::{Contact, Fault, Key, Recorded, Trouble};
 
 /// What is remembered of a node beside the relapses of its problems, which their tracks count.
 #[derive(Clone, Debug, Default)]
@@ -168,9 +168,18 @@ impl Tracks {
         self.for_all_relapses(|relapses| relapses.skip_pause(skipped, now));
     }
 
-    /// See [`Relapses::credit_pause`].
-    pub fn credit_pause(&mut self, watched: Duration) {
-        self.for_all_relapses(|relapses| relapses.credit_pause(watched));
+    /// Counts the part of a `pause` after all in which the gateways have watched, and the relapses that they have seen in it.
+    pub fn credit_pause(&mut self, pause: Range<Timestamp>) {
+        let Some(Recorded { watched_since, relapses, .. }) = self.by_gateways.clone() else { return };
+        self.for_all_relapses(|own| own.credit_pause(pause.end.since(pause.start.max(watched_since))));
+
+        for (node, at) in relapses.into_iter().filter(|(_, at)| *at > pause.start) {
+            let Some(tracks) = self.nodes.get_mut(node) else { continue };
+            for trouble in Trouble::ALL {
+                let own = &mut tracks[trouble];
+                own.prolong_if_recurring(at.max(own.changed_at()));
+            }
+        }
     }
 
     fn for_all_relapses(&mut self, change: impl Fn(&mut Relapses)) {

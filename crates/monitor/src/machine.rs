@@ -199,7 +199,7 @@ impl Monitor {
         if let Some(recorded) = &self.tracks.by_gateways
             && let Some(pause) = self.pause.take_if(|pause| recorded.read_at >= pause.end)
         {
-            self.tracks.credit_pause(pause.end.since(pause.start.max(recorded.watched_since)));
+            self.tracks.credit_pause(pause);
         }
     }
 

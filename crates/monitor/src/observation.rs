@@ -61,6 +61,8 @@ pub struct Recorded {
     pub was_last_stop_at_gateway: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,
+    /// The problems of the last minute that can make a node unstable, each with its node and the last time at which it was there.
+    pub relapses: Vec<(usize, Timestamp)>,
     /// Since when at least one of them has been watching.
     pub watched_since: Timestamp,
     /// When the page has read all this.

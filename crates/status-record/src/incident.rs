@@ -56,6 +56,9 @@ pub enum Kind {
 impl Kind {
     /// Those in which a gateway may not hear from a node.
     pub(crate) const ABSENCES: [Self; 3] = [Self::Down, Self::Unreachable, Self::Maintenance];
+    /// The problems whose relapses make a node unstable.
+    pub(crate) const RELAPSING: [Self; 6] =
+        [Self::Down, Self::Unreachable, Self::CutOff, Self::FailingCalls, Self::Lagging, Self::Slow];
 
     pub const fn of(fault: Fault) -> Self {
         match fault {

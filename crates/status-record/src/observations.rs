@@ -9,6 +9,7 @@ use monitor::{
 };
 
 use crate::recurrence::recurs;
+use crate::vouching::RELAPSE_COUNTS_FOR_MS;
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{History, Incident, Kind, OPEN, Positions, Reliance, Spans};
 
@@ -92,6 +93,12 @@ impl History {
         let problems = self.incidents.iter().filter(|one| !matches!(one.kind, Kind::Maintenance | Kind::Gateway));
         let ends = problems.filter_map(|incident| now_ms.checked_sub(incident.ended?));
         recorded.last_end = ends.min().and_then(since_opening);
+        for incident in self.incidents.iter().filter(|one| Kind::RELAPSING.contains(&one.kind)) {
+            let age_ms = now_ms.saturating_sub(incident.span().end);
+            if age_ms < RELAPSE_COUNTS_FOR_MS {
+                recorded.relapses.extend(positions.of_subject(incident).into_iter().map(|node| (node, ago(age_ms))));
+            }
+        }
 
         let booked_ms = last_booking_ms.map(|at| at.saturating_add_signed(self.ahead_ms));
         let costly = self.incidents.iter().filter(|one| one.kind.is_of_bookings() && has_turned_anybody_away(one));

@@ -14,7 +14,7 @@ pub(crate) const SHORTEST_REFUTATION_MS: u64 = 2_000;
 /// The steady clocks of two machines drift apart by less than this share of the time.
 const DRIFTS_BY_ONE_IN: u64 = 1_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
-const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
+pub(crate) const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
 /// Returns when a gateway has recorded a topic, and no other knows better.
 pub(crate) fn unrefuted_times(topic: &Topic, witnesses: &[Witness]) -> Spans {

@@ -6,23 +6,20 @@ use std::iter::once;
 use std::ops::Range;
 
 use crate::incident::Topic;
-use crate::refutation::{SHORTEST_REFUTATION_MS, unrefuted_times};
-use crate::witness::{FINDS_ALL_WITHIN_MS, Witness, widened};
-use crate::{Incident, Kind, OPEN, Spans};
+use crate::refutation::{RELAPSES_SHOW_WITHIN_MS, SHORTEST_REFUTATION_MS, unrefuted_times};
+use crate::witness::{Witness, widened};
+use crate::{Incident, Kind, Spans};
 
 /// A gateway that has wrongly missed a node for this long may have overlooked a relapse.
 const RELAPSE_HIDES_IN_MS: u64 = 6_000;
 pub(crate) const RELAPSE_COUNTS_FOR_MS: u64 = monitor::STABLE_AFTER.as_millis() as u64;
-/// The problems whose relapses make a node unstable.
-const RELAPSING: [Kind; 6] =
-    [Kind::Down, Kind::Unreachable, Kind::CutOff, Kind::FailingCalls, Kind::Lagging, Kind::Slow];
 
 /// The relapses for which a gateway finds a node unstable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Count {
     /// A gateway that has begun to watch later has not counted the first ones.
     pub from: u64,
-    /// Its own way explains them: it has kept missing the node, and never while that was really down.
+    /// Its own way explains them: it has kept missing the node, which was really down too seldom to be unstable.
     is_of_own_way: bool,
 }
 
@@ -48,8 +45,8 @@ impl<'a> Vouching<'a> {
         let time = widened(account.span());
         let topics = Kind::ABSENCES.map(|kind| (kind, self.nodes.to_vec()));
         let absences: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
-        let has_kept_missing = absences.within(time.clone()).count() >= monitor::RECURS_FROM as usize;
-        Some(Count { from: account.began, is_of_own_way: has_kept_missing && !self.really_down().overlaps(time) })
+        let recurs = |outages: &Spans| outages.within(time.clone()).count() >= monitor::RECURS_FROM as usize;
+        Some(Count { from: account.began, is_of_own_way: recurs(&absences) && !recurs(self.really_down()) })
     }
 
     /// Returns when a witness cannot vouch against this `count` of another: in a relapse, and for as long as that counts.
@@ -85,23 +82,25 @@ impl<'a> Vouching<'a> {
     /// Returns the pauses of a witness, in which it may have overlooked a relapse, and the node's problems since, which it may therefore
     /// have counted short. A gateway that shares a machine with the node pauses in each relapse.
     ///
-    /// A pause is left out if the witness had found the node well before, at a time when the other gateway must have had a relapse.
+    /// A pause is left out if the witness has just had the time to count the relapses itself. Less says nothing, because a stall or a single
+    /// error is no incident.
     fn missed_by_pausing(&self, witness: &Witness, count: Count) -> Vec<Range<u64>> {
         let watched: Spans = self.nodes.iter().flat_map(|node| witness.times_of_watching(node)).collect();
         let pauses = watched.gaps(count.from..witness.heard_at.max(count.from));
         let pauses = Vec::from_iter(pauses.iter().filter(|pause| pause.end - pause.start >= SHORTEST_REFUTATION_MS));
         let Some(first) = pauses.first() else { return Vec::new() };
 
-        let topics = RELAPSING.map(|kind| (kind, self.nodes.to_vec()));
+        let topics = Kind::RELAPSING.map(|kind| (kind, self.nodes.to_vec()));
         let problems: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
-        let had_relapse = |time: &Range<u64>| {
-            time.end - time.start >= if time.start == count.from { FINDS_ALL_WITHIN_MS } else { RELAPSE_COUNTS_FOR_MS }
+        let unstable: Spans = witness.times_of(&(Kind::Unstable, self.nodes.to_vec())).collect();
+        let well = watched.without(&problems).without(&unstable);
+        let knows_better = |pause: &Range<u64>| {
+            let from = pause.start.saturating_sub(RELAPSES_SHOW_WITHIN_MS);
+            from >= count.from && well.covers(from..pause.start)
         };
-        let well = watched.without(&problems);
-        let knows_better_from = well.within(count.from..OPEN).find(had_relapse).map_or(OPEN, |time| time.end);
 
         let later_problems = problems.iter().filter(|problem| problem.end > first.start);
-        pauses.iter().filter(|pause| pause.start < knows_better_from).cloned().chain(later_problems).collect()
+        pauses.iter().filter(|pause| !knows_better(pause)).cloned().chain(later_problems).collect()
     }
 
     fn really_down(&self) -> &Spans {

@@ -319,6 +319,24 @@ fn a_page_that_was_blind_because_its_only_gateway_was_down_still_expects_the_rel
     assert_eq!(problems(&page), []);
 }
 
+/// Regression test: the time counted for the node because the gateway had watched, although it had seen a crash.
+#[test]
+fn a_page_that_was_offline_goes_on_counting_from_a_relapse_that_a_new_gateway_has_seen_meanwhile() {
+    let mut page = after(0, &[]);
+    relapse(&mut page, (2, Killed), 3);
+    (page.sight, page.are_records_blocked) = (Sight::Offline { has_network: false }, true);
+    page.read_records();
+    page.gateways[0] = Gateway::start(0, &page.cluster, page.now);
+    page.pass(20);
+    relapse(&mut page, (2, Killed), 1);
+
+    (page.sight, page.are_records_blocked) = (Sight::Clear, false);
+    page.pass(45);
+    assert_eq!(problems(&page), [Key::Unstable(2)]);
+    page.pass(15);
+    assert_eq!(problems(&page), []);
+}
+
 /// Regression test: its minute ran from the end of one cut, and was over in the middle of the next.
 #[test]
 fn a_link_stays_cut_between_long_cuts() {

@@ -54,12 +54,23 @@ fn a_gateway_that_has_missed_one_of_three_relapses_does_not_refute_that_a_node_i
     }
 }
 
+/// Regression test: stalls are no incidents, so the gateway that had missed the third one seemed to have found the node well.
 #[test]
-fn a_gateway_that_has_since_found_a_node_well_for_a_minute_refutes_that_it_is_unstable_despite_its_pauses() {
-    let flapping = gateway(&[(Watched, 1, NOW), (Unstable, 100, 500)]);
-    let facts = facts(&[&flapping, &gateway(&[(Watched, 1, 100), (Watched, 110, 300), (Watched, 310, NOW)])]);
-    let unstable = Vec::from_iter(facts.into_iter().filter(|fact| fact.0 == Unstable));
-    assert_eq!(unstable, [(Unstable, 100, 170), (Unstable, 300, 310)]);
+fn only_a_gateway_that_has_just_found_a_node_well_for_three_minutes_refutes_that_it_is_unstable_at_once_after_a_pause()
+{
+    let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 700)]);
+    let pausing = gateway(&[(Watched, 1, 150), (Watched, 160, 400), (Watched, 410, 440), (Watched, 450, NOW)]);
+    let unstable = Vec::from_iter(facts(&[&watchful, &pausing]).into_iter().filter(|fact| fact.0 == Unstable));
+    assert_eq!(unstable, [(Unstable, 150, 220), (Unstable, 400, 410), (Unstable, 440, 510)]);
+}
+
+/// Regression test: the first, which the other gateway had rightly refuted, made that one vouch through all its freezes.
+#[test]
+fn a_fault_of_one_way_does_not_explain_the_freezes_of_a_node_that_follow_it() {
+    let outages = [80, 100, 130, 160].map(|began| (Down, began, began + 8));
+    let watchful = gateway(&[&[(Watched, 1, NOW)], &outages[..], &[(Unstable, 80, 228)]].concat());
+    let frozen = gateway(&[(Watched, 1, 100), (Watched, 108, 130), (Watched, 138, 160), (Watched, 168, NOW)]);
+    assert!(facts(&[&watchful, &frozen]).contains(&(Unstable, 100, 228)));
 }
 
 /// Regression test: the line between two sites kept failing, and the node at the smaller one was counted on.
@@ -107,8 +118,9 @@ fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
 
 /// Regression test: a sound node became "unstable" with the restart of the gateway that had always reached it.
 #[test]
-fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_three_minutes_after_a_long_one() {
-    let flapping = gateway(&[(Watched, 1, NOW), (Unstable, 100, NOW)]);
+fn a_gateway_refutes_one_that_keeps_missing_a_node_at_once_after_a_short_pause_and_three_minutes_after_a_long_one() {
+    let outages = [100, 120, 135, 152].map(|began| (Down, began, began + 4));
+    let flapping = gateway(&[&[(Watched, 1, NOW)], &outages[..], &[(Unstable, 100, NOW)]].concat());
     let after_pause_until = |second| {
         let all = facts(&[&flapping, &gateway(&[(Watched, 1, 150), (Watched, second, NOW)])]);
         all.into_iter().filter(|fact| fact.0 == Unstable).collect::<Vec<_>>()
