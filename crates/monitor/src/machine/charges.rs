@@ -9,6 +9,7 @@ use crate::policy::RECURS_FROM;
 use crate::problem::link_between;
 use crate::relapses::Relapses;
 use crate::track::Track;
+use crate::tracks::Tracks;
 use crate::{Charge, Ground, Key, Trouble};
 
 impl Monitor {
@@ -39,7 +40,16 @@ impl Monitor {
             Ground::Relapse(trouble) => self.tracks.nodes[node][trouble].begin(at, at),
             Ground::CutFrom(peer) => self.tracks.links.resume_cut(link_between(node, peer), at),
             Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
-            _ => {}
+            _ => return,
+        }
+
+        // The last cut of a link may be going on as the isolation of one end.
+        let Tracks { nodes, links, .. } = &mut self.tracks;
+        let is_inherited = |node: usize| nodes.get(node).is_some_and(|tracks| tracks.cut_off.may_be_inherited());
+        for (one, other) in Vec::from_iter(links.iter().map(|(link, _)| link)) {
+            if is_inherited(one) || is_inherited(other) {
+                links.inherit((one, other));
+            }
         }
     }
 

@@ -93,6 +93,19 @@ fn a_cut_from_the_leader_that_outlasts_a_restart_of_each_end_is_over_with_its_re
     }
 }
 
+/// Regression test: each run counted it for the link, which was "cut" for a minute after the repair.
+#[test]
+fn a_cut_from_the_leader_counts_once_over_the_restarts_of_a_gateway() {
+    let mut page = after(0, &[]);
+    for _ in 0..3 {
+        pass_with(&mut page, &[(2, CutFrom(0))], 13);
+        page.gateways[0].restart(&page.cluster, page.now);
+    }
+    page.pass(13);
+    pass_with(&mut page, &[], 15);
+    assert_eq!((page.gateways[0].status().problems.len(), page.status().may_fail()), (0, Some(1)));
+}
+
 /// Regression test: the third cut was taken for the second, and the third node was "safe to stop".
 #[test]
 fn a_cut_that_had_ended_before_a_restart_of_one_end_is_a_relapse_if_that_returns_with_it() {
