@@ -68,7 +68,8 @@ impl Tracks {
             is_tested && !is_in_doubt && diagnosis.evidence()[*peer].is_witness()
         };
         let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
-        if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
+        // It has yet to be seen in a majority. If it has caused this election, it may be the last to hear of the winner.
+        if finding == Finding::Unknown && has_rejoined { Finding::Hidden } else { finding }
     }
 
     /// Returns whether bookings show a majority beside a node, among peers that do not report one, as during an upgrade. A page has

@@ -155,3 +155,26 @@ fn a_node_has_not_rejoined_because_its_last_test_of_a_dead_peer_had_passed() {
     observer.pass(6);
     assert!(observer.status().problem(Key::CutOff(2)).is_some());
 }
+
+/// Regression test: each cut counted twice, so that the second one made the node unstable.
+#[test]
+fn a_node_that_causes_an_election_when_it_rejoins_has_been_cut_off_once() {
+    // Whether the link between nodes 0 and 2 works, which nodes have a majority, and for how long.
+    let cut = (false, [true, true, false], 16);
+    let election = [(true, [false; 3], 3), (true, [true, true, false], 5), (true, [true; 3], 6)];
+
+    let mut observer = Observer::settled();
+    for cuts in 1..=3 {
+        for (works, quorums, seconds) in [cut].into_iter().chain(election) {
+            for (node, peer) in [(0, 2), (1, 0), (2, 0)] {
+                let tests = vec![PeerTest { peer, passed: Some(works || node == 1), is_own: true, at: observer.now }];
+                let quorum = Some(quorums[node]);
+                observer.nodes[node].health.quorum = quorum;
+                observer.nodes[node].reply =
+                    Reply::Report(PeerReport { term: Some(1), quorum, size: 3, tests, ..PeerReport::default() });
+            }
+            observer.pass(seconds);
+        }
+        assert_eq!(observer.status().problem(Key::Unstable(2)).is_some(), cuts == 3, "{cuts}");
+    }
+}
