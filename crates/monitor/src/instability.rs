@@ -13,7 +13,7 @@ use crate::policy::{RECURS_FROM, STABLE_AFTER};
 use crate::relapses::Relapses;
 use crate::track::{Finding, Track};
 use crate::tracks::Tracks;
-use crate::{Contact, Fault, Key, Recorded, Trouble};
+use crate::{Contact, Fault, Key, Trouble};
 
 /// What is remembered of a node beside the relapses of its problems, which their tracks count.
 #[derive(Clone, Debug, Default)]
@@ -168,18 +168,24 @@ impl Tracks {
         self.for_all_relapses(|relapses| relapses.skip_pause(skipped, now));
     }
 
-    /// Counts the part of a `pause` after all in which the gateways have watched, and the relapses that they have seen in it.
-    pub fn credit_pause(&mut self, pause: Range<Timestamp>) {
-        let Some(Recorded { watched_since, relapses, .. }) = self.by_gateways.clone() else { return };
-        self.for_all_relapses(|own| own.credit_pause(pause.end.since(pause.start.max(watched_since))));
+    /// Counts the part of a `pause` after all in which the gateways have watched, and the relapses that they have seen in it. Returns
+    /// whether it could, which needs a record that was read since.
+    pub fn credit_pause(&mut self, pause: &Range<Timestamp>) -> bool {
+        let Some(recorded) = self.by_gateways.as_ref().filter(|recorded| recorded.read_at >= pause.end) else {
+            return false;
+        };
+        let watched = pause.end.since(pause.start.max(recorded.watched_since));
+        let relapses = Vec::from_iter(recorded.relapses.iter().copied().filter(|(_, at)| *at > pause.start));
 
-        for (node, at) in relapses.into_iter().filter(|(_, at)| *at > pause.start) {
+        self.for_all_relapses(|own| own.credit_pause(watched));
+        for (node, at) in relapses {
             let Some(tracks) = self.nodes.get_mut(node) else { continue };
             for trouble in Trouble::ALL {
                 let own = &mut tracks[trouble];
                 own.prolong_if_recurring(at.max(own.changed_at()));
             }
         }
+        true
     }
 
     fn for_all_relapses(&mut self, change: impl Fn(&mut Relapses)) {

@@ -196,10 +196,8 @@ impl Monitor {
             self.pause = Some(now.saturating_sub(length)..now);
         }
 
-        if let Some(recorded) = &self.tracks.by_gateways
-            && let Some(pause) = self.pause.take_if(|pause| recorded.read_at >= pause.end)
-        {
-            self.tracks.credit_pause(pause);
+        if self.pause.as_ref().is_some_and(|pause| self.tracks.credit_pause(pause)) {
+            self.pause = None;
         }
     }
 

@@ -212,7 +212,8 @@ impl Track {
     /// Takes the problem for absent, because it is planned. If it outlasts that, it begins then.
     pub fn excuse(&mut self, now: Timestamp) {
         self.relapses.review(now);
-        *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+        self.may_be_inherited = false;
+        self.end();
     }
 
     /// Forgets the problem, but not how often it has returned, nor that it may go on unseen.

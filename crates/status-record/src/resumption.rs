@@ -104,8 +104,8 @@ pub fn resume(last_run: &LastRun, nodes: usize, now: Timestamp) -> (Monitor, Led
     ledger.resume_reliance(last_run.needs.clone(), ended);
     let in_entries = || last_run.open.iter().flat_map(|entry| last_run.charges_in(entry)).collect();
     let charges: Vec<Charge> = last_run.charges.clone().unwrap_or_else(in_entries);
+    monitor.resume_charges(&charges);
     for &charge in &charges {
-        monitor.resume_charge(charge);
         ledger.resume_charge(charge, ended);
     }
 

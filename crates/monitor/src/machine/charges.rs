@@ -34,17 +34,19 @@ impl Monitor {
         self.lookout.judged_at = ended;
     }
 
-    /// Continues a charge of an earlier run.
-    pub fn resume_charge(&mut self, Charge { node, ground, at }: Charge) {
-        match ground {
-            Ground::Relapse(trouble) => self.tracks.nodes[node][trouble].begin(at, at),
-            Ground::CutFrom(peer) => self.tracks.links.resume_cut(link_between(node, peer), at),
-            Ground::Ongoing => self.tracks.nodes[node].all_mut().into_iter().for_each(Track::inherit),
-            _ => return,
+    /// Continues the charges of an earlier run.
+    pub fn resume_charges(&mut self, charges: &[Charge]) {
+        let Tracks { nodes, links, .. } = &mut self.tracks;
+        for &Charge { node, ground, at } in charges {
+            match ground {
+                Ground::Relapse(trouble) => nodes[node][trouble].begin(at, at),
+                Ground::CutFrom(peer) => links.resume_cut(link_between(node, peer), at),
+                Ground::Ongoing => nodes[node].all_mut().into_iter().for_each(Track::inherit),
+                _ => {}
+            }
         }
 
         // The last cut of a link may be going on as the isolation of one end.
-        let Tracks { nodes, links, .. } = &mut self.tracks;
         let is_inherited = |node: usize| nodes.get(node).is_some_and(|tracks| tracks.cut_off.may_be_inherited());
         for (one, other) in Vec::from_iter(links.iter().map(|(link, _)| link)) {
             if is_inherited(one) || is_inherited(other) {
