@@ -160,6 +160,13 @@ impl NodeStatus {
         self.contact == Contact::Lost && !self.runs
     }
 
+    /// Returns whether its last check has failed, and it has not been found to run nevertheless.
+    pub fn is_missed(&self) -> bool {
+        let shows_that_it_runs =
+            |problem: &Problem| problem.fault.is_unreachable() || matches!(problem.key, Key::FailingCalls(_));
+        self.failure.is_some() && !self.problems.iter().chain(&self.excused).any(shows_that_it_runs)
+    }
+
     /// Returns whether the node neither answers nor refuses, as if it were frozen.
     pub fn is_silent(&self) -> bool {
         is_silence(self.failure)

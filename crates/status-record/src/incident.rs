@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Bookings, ByRead, FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status};
+use monitor::{Bookings, ByRead, FAILING_ATTEMPTS, Failing, Fault, Key, RECONNECTS_WITHIN, Read, Status, majority};
 use serde::{Deserialize, Serialize};
 
 use crate::cause::{failing_named, read_named, reason_of};
@@ -25,6 +25,10 @@ pub enum Kind {
     Unreported,
     /// A gateway could not check some node, because its own machine had no socket left.
     Unchecked,
+    /// A gateway stood still for as long as a relapse may take, but too briefly to end its run.
+    Stalled,
+    /// A gateway reached no majority of the nodes, however briefly, and missed these.
+    Minority,
     /// A gateway doubted that travellers were served, which was not enough for a stop or failing bookings.
     Doubt,
     Stopped,
@@ -99,7 +103,8 @@ impl Kind {
 
     /// Returns whether it is listed for operators. The others only say what a gateway has watched.
     pub const fn is_listed(self) -> bool {
-        !matches!(self, Self::Watched | Self::Leader | Self::Unreported | Self::Unchecked | Self::Doubt | Self::Unknown)
+        use Kind::*;
+        !matches!(self, Watched | Leader | Unreported | Unchecked | Stalled | Minority | Doubt | Unknown)
     }
 
     pub const fn is_of_bookings(self) -> bool {
@@ -113,12 +118,8 @@ impl Kind {
 
     /// Returns whether it is about the cluster as a whole. Any nodes that it names are only circumstances.
     pub const fn is_of_cluster(self) -> bool {
-        matches!(self, Self::Stopped | Self::FailingBookings | Self::UnlistedDown | Self::Network | Self::Unwatched)
-    }
-
-    /// Returns whether it makes a node unstable when it comes and goes.
-    const fn may_recur(self) -> bool {
-        matches!(self, Self::Down | Self::Unreachable | Self::CutOff | Self::FailingCalls | Self::Lagging | Self::Slow)
+        use Kind::*;
+        matches!(self, Stopped | FailingBookings | UnlistedDown | Network | Unwatched | Minority)
     }
 
     /// Returns whether a traveller cannot count on its node.
@@ -286,7 +287,15 @@ impl Incident {
             let began = calendar_ms(node.unreported_since?, now, now_ms);
             Some(Self::new(Kind::Unreported, vec![key.clone()], began))
         });
-        Self::of_leader(status, keys, now_ms).into_iter().chain(unreported).collect()
+        let of_cluster = [Self::of_leader(status, keys, now_ms), Self::of_minority(status, keys, now_ms)];
+        of_cluster.into_iter().flatten().chain(unreported).collect()
+    }
+
+    fn of_minority(status: &Status, keys: &[String], now_ms: u64) -> Option<Self> {
+        let missed = keys.iter().zip(&status.nodes).filter(|(_, node)| node.is_missed());
+        let missed: Vec<String> = missed.map(|(key, _)| key.clone()).collect();
+        let has_majority = missed.is_empty() || keys.len() - missed.len() >= majority(keys.len());
+        (!has_majority).then(|| Self::new(Kind::Minority, missed, now_ms))
     }
 
     /// The leadership of an unlisted member names no node.
@@ -408,7 +417,7 @@ impl Incident {
     /// Returns whether it is one occurrence of a problem that comes and goes, for which `other` stands as a whole.
     pub(crate) fn is_occurrence_of(&self, other: &Self) -> bool {
         let comes_and_goes = match other.kind {
-            Kind::Unstable => self.kind.may_recur(),
+            Kind::Unstable => Kind::RELAPSING.contains(&self.kind),
             Kind::LinkCut => self.kind == Kind::LinkCut && self.ended.is_some() && self.ended != other.ended,
             _ => false,
         };

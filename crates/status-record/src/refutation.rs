@@ -86,10 +86,10 @@ fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness], vouching:
     // Only a gateway that reaches a node records that another one does not.
     let with_sight: Spans =
         witnesses.iter().filter(|_| topic.0 == Kind::Gateway).flat_map(Witness::reaches_node).collect();
-    let in_doubt = |witness: &Witness| claim.count.map(|count| vouching.in_doubt(witness, count)).unwrap_or_default();
+    let in_doubt = |place: usize| claim.count.map(|count| vouching.in_doubt(place, count)).unwrap_or_default();
     let mut all = Vec::new();
-    for witness in witnesses {
-        let refuted = witness.refutes(topic, claim, &with_sight).without(&in_doubt(witness));
+    for (place, witness) in witnesses.iter().enumerate() {
+        let refuted = witness.refutes(topic, claim, &with_sight).without(&in_doubt(place));
         // A refutation that begins in the future would end an open incident now.
         all.extend(refuted.into_iter().filter(|span| span.start <= witness.heard_at));
     }

@@ -2,7 +2,6 @@
 //! overlooked a relapse.
 
 use std::cell::OnceCell;
-use std::iter::once;
 use std::ops::Range;
 
 use crate::incident::Topic;
@@ -23,17 +22,38 @@ pub(crate) struct Count {
     is_of_own_way: bool,
 }
 
-/// What has really happened to one node and to bookings, by all records. That is worked out only if it is needed.
+/// What has really happened to one node and to the majority, by all records. That is worked out only if it is needed.
 pub(crate) struct Vouching<'a> {
     nodes: &'a [String],
     witnesses: &'a [Witness],
     really_down: OnceCell<Spans>,
-    really_stopped: OnceCell<Spans>,
+    with_majority: OnceCell<Spans>,
+    /// What each witness has seen of the node.
+    sights: Vec<OnceCell<Sight>>,
+}
+
+/// When one gateway has watched a node, had a problem of it, and found it well.
+struct Sight {
+    watched: Spans,
+    problems: Spans,
+    well: Spans,
+}
+
+impl Sight {
+    fn of(witness: &Witness, nodes: &[String]) -> Self {
+        let watched: Spans = nodes.iter().flat_map(|node| witness.times_of_watching(node)).collect();
+        let topics = Kind::RELAPSING.map(|kind| (kind, nodes.to_vec()));
+        let problems: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
+        let unstable: Spans = witness.times_of(&(Kind::Unstable, nodes.to_vec())).collect();
+        let watched = watched.without(&witness.stalls);
+        Self { well: watched.without(&problems).without(&unstable), watched, problems }
+    }
 }
 
 impl<'a> Vouching<'a> {
     pub fn new(topic: &'a Topic, witnesses: &'a [Witness]) -> Self {
-        Self { nodes: &topic.1, witnesses, really_down: OnceCell::new(), really_stopped: OnceCell::new() }
+        let sights = witnesses.iter().map(|_| OnceCell::new()).collect();
+        Self { nodes: &topic.1, witnesses, really_down: OnceCell::new(), with_majority: OnceCell::new(), sights }
     }
 
     /// Returns the relapses behind an `account` of this witness, if it is one of an instability.
@@ -49,72 +69,69 @@ impl<'a> Vouching<'a> {
         Some(Count { from: account.began, is_of_own_way: recurs(&absences) && !recurs(self.really_down()) })
     }
 
-    /// Returns when a witness cannot vouch against this `count` of another: in a relapse, and for as long as that counts.
-    pub fn in_doubt(&self, witness: &Witness, count: Count) -> Spans {
+    /// Returns when the witness at this `place` cannot vouch against the `count` of another: in a relapse, and for as long as that counts.
+    pub fn in_doubt(&self, place: usize, count: Count) -> Spans {
+        let witness = &self.witnesses[place];
         let mut times = self.partings(witness, count);
         if !count.is_of_own_way {
             times.extend(self.mistaken_outages(witness));
-            times.extend(self.missed_by_pausing(witness, count));
+            let sight = self.sights[place].get_or_init(|| Sight::of(witness, self.nodes));
+            times.extend(missed_by_pausing(sight, witness.heard_at, count));
         }
         times.into_iter().map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
     }
 
-    /// Returns the times in which a witness has been on the smaller side of a partition with the node. It has reached the node, and had
-    /// a stop while bookings were not really stopped.
+    /// Returns the times in which a witness has been on the smaller side of a partition with the node. It has reached the node, but no
+    /// majority, while another gateway has reached one.
     fn partings(&self, witness: &Witness, count: Count) -> Vec<Range<u64>> {
-        let is_parted = |stop: &&Incident| {
-            let misses_only_others =
-                !stop.subject.is_empty() && !self.nodes.iter().any(|node| stop.subject.contains(node));
-            misses_only_others
-                && stop.span().end > count.from
-                && witness.mistaken_ms(stop.span(), self.really_stopped()) >= SHORTEST_REFUTATION_MS
+        let is_parted = |minority: &&Incident| {
+            // A gateway that is losing all nodes misses them one by one.
+            let is_settled = !minority.is_open() || minority.lasted_ms(witness.heard_at) >= SHORTEST_REFUTATION_MS;
+            is_settled
+                && minority.span().end > count.from
+                && !self.nodes.iter().any(|node| minority.subject.contains(node))
         };
-        witness.incidents_of(&(Kind::Stopped, Vec::new())).iter().filter(is_parted).map(Incident::span).collect()
+        let minorities = witness.minorities.iter().filter(is_parted);
+        minorities.flat_map(|minority| self.with_majority().within(minority.span())).collect()
     }
 
     /// Returns the times in which a witness has missed the node while that was not really down.
     fn mistaken_outages(&self, witness: &Witness) -> Vec<Range<u64>> {
-        let is_mistaken =
-            |time: &Range<u64>| witness.mistaken_ms(time.clone(), self.really_down()) >= RELAPSE_HIDES_IN_MS;
-        witness.times_of(&(Kind::Down, self.nodes.to_vec())).filter(is_mistaken).collect()
-    }
-
-    /// Returns the pauses of a witness, in which it may have overlooked a relapse, and the node's problems since, which it may therefore
-    /// have counted short. A gateway that shares a machine with the node pauses in each relapse.
-    ///
-    /// A pause is left out if the witness has just had the time to count the relapses itself. Less says nothing, because a stall or a single
-    /// error is no incident.
-    fn missed_by_pausing(&self, witness: &Witness, count: Count) -> Vec<Range<u64>> {
-        let watched: Spans = self.nodes.iter().flat_map(|node| witness.times_of_watching(node)).collect();
-        let pauses = watched.gaps(count.from..witness.heard_at.max(count.from));
-        let pauses = Vec::from_iter(pauses.iter().filter(|pause| pause.end - pause.start >= SHORTEST_REFUTATION_MS));
-        let Some(first) = pauses.first() else { return Vec::new() };
-
-        let topics = Kind::RELAPSING.map(|kind| (kind, self.nodes.to_vec()));
-        let problems: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
-        let unstable: Spans = witness.times_of(&(Kind::Unstable, self.nodes.to_vec())).collect();
-        let well = watched.without(&problems).without(&unstable);
-        let knows_better = |pause: &Range<u64>| {
-            let from = pause.start.saturating_sub(RELAPSES_SHOW_WITHIN_MS);
-            from >= count.from && well.covers(from..pause.start)
+        let is_mistaken = |time: &Range<u64>| {
+            let so_far = time.start..time.end.min(witness.heard_at);
+            self.really_down().gaps(so_far).total_ms() >= RELAPSE_HIDES_IN_MS
         };
-
-        let later_problems = problems.iter().filter(|problem| problem.end > first.start);
-        pauses.iter().filter(|pause| !knows_better(pause)).cloned().chain(later_problems).collect()
+        witness.times_of(&(Kind::Down, self.nodes.to_vec())).filter(is_mistaken).collect()
     }
 
     fn really_down(&self) -> &Spans {
         self.really_down.get_or_init(|| unrefuted_times(&(Kind::Down, self.nodes.to_vec()), self.witnesses))
     }
 
-    fn really_stopped(&self) -> &Spans {
-        self.really_stopped.get_or_init(|| unrefuted_times(&(Kind::Stopped, Vec::new()), self.witnesses))
+    /// Returns when any gateway has reached a majority of the nodes. Two that lose it together do not find that at the same moment.
+    fn with_majority(&self) -> &Spans {
+        let of_witness = |witness: &Witness| {
+            let runs: Spans = witness.runs.iter().map(|run| run.span.clone()).collect();
+            runs.without(&witness.minorities.iter().map(Incident::span).map(widened).collect())
+        };
+        self.with_majority.get_or_init(|| self.witnesses.iter().flat_map(of_witness).collect())
     }
 }
 
-impl Witness {
-    /// Returns for how much of this `time`, as far as it has passed, it has recorded something that was not `really` so.
-    fn mistaken_ms(&self, time: Range<u64>, really: &Spans) -> u64 {
-        Spans::from_iter(once(time.start..time.end.min(self.heard_at))).without(really).total_ms()
-    }
+/// Returns the pauses of a witness that was last `heard_at` this time, in which it may have overlooked a relapse, and the node's
+/// problems since, which it may therefore have counted short. A gateway that shares a machine with the node pauses in each relapse.
+///
+/// A pause is left out if the witness has just had the time to count the relapses itself. Less says nothing, because a stall or a single
+/// error of the node is no incident.
+fn missed_by_pausing(sight: &Sight, heard_at: u64, count: Count) -> Vec<Range<u64>> {
+    let pauses = sight.watched.gaps(count.from..heard_at.max(count.from));
+    let pauses = Vec::from_iter(pauses.iter().filter(|pause| pause.end - pause.start >= SHORTEST_REFUTATION_MS));
+    let Some(first) = pauses.first() else { return Vec::new() };
+
+    let knows_better = |pause: &Range<u64>| {
+        let from = pause.start.saturating_sub(RELAPSES_SHOW_WITHIN_MS);
+        from >= count.from && sight.well.covers(from..pause.start)
+    };
+    let later_problems = sight.problems.iter().filter(|problem| problem.end > first.start);
+    pauses.iter().filter(|pause| !knows_better(pause)).cloned().chain(later_problems).collect()
 }

@@ -39,6 +39,10 @@ pub(crate) struct Witness {
     pub leader: Option<String>,
     /// Its entries of [`Kind::Unreported`].
     pub unreported: Vec<Incident>,
+    /// Its entries of [`Kind::Minority`].
+    pub minorities: Vec<Incident>,
+    /// When it has stood still within a run.
+    pub stalls: Spans,
     /// When it has run without being able to check the nodes.
     pub unchecked: Spans,
     /// When it has doubted that travellers were served.
@@ -88,18 +92,18 @@ impl Witness {
         };
         let has_looked = |run: &Incident| run.lasted_ms(now) >= FINDS_ALL_WITHIN_MS;
         let disputed = times(&|run| run.clock == Some(Agreement::Disputed));
-        let unchecked: Spans =
-            others.iter().filter(|one| one.kind == Kind::Unchecked).map(|one| widened(one.span())).collect();
+        let of_kind = |kind: Kind| others.iter().filter(move |one| one.kind == kind);
+        let unchecked: Spans = of_kind(Kind::Unchecked).map(Incident::span).map(widened).collect();
         let attentive = times(&|run| has_looked(run) && run.clock == Some(Agreement::Agreed))
             .without(&disputed)
             .without(&unchecked);
         let attentive_now = times(&|run| has_looked(run) && run.is_open()).without(&unchecked);
         let short_runs = times(&|run| !has_looked(run));
-        let doubts = others.iter().filter(|one| one.kind == Kind::Doubt).map(Incident::span).collect();
-        let led: Spans = others.iter().filter(|one| one.kind == Kind::Leader).map(Incident::span).collect();
-        let reign = others.iter().find(|one| one.kind == Kind::Leader && one.is_open());
+        let [doubts, stalls, led] =
+            [Kind::Doubt, Kind::Stalled, Kind::Leader].map(|kind| Spans::from_iter(of_kind(kind).map(Incident::span)));
+        let reign = of_kind(Kind::Leader).find(|one| one.is_open());
         let leader = reign.and_then(|reign| reign.subject.first()).cloned();
-        let unreported = others.iter().filter(|one| one.kind == Kind::Unreported).cloned().collect();
+        let [unreported, minorities] = [Kind::Unreported, Kind::Minority].map(|kind| of_kind(kind).cloned().collect());
 
         let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
         for mut incident in others.into_iter().filter(|one| one.kind.is_listed() && !is_mere_memory(one, &runs)) {
@@ -126,6 +130,8 @@ impl Witness {
             leaderless: led.gaps(horizon.unwrap_or(0)..OPEN),
             leader,
             unreported,
+            minorities,
+            stalls,
             unchecked,
             doubts,
             attentive_now,

@@ -119,7 +119,8 @@ impl Observer {
         let others = Clocks::of_others(siblings, now);
         let has_jumped =
             self.record.as_mut().is_some_and(|record| record.follow_clocks(clock::now_ms(), others.as_deref(), now));
-        if has_jumped || !self.run.goes_on(nodes, now) {
+        let goes_on = !has_jumped && self.run.goes_on(nodes, now);
+        if !goes_on {
             self.begin_run(nodes, siblings, now);
         }
         self.run.follow_ids(nodes, now);
@@ -159,6 +160,7 @@ impl Observer {
                 lost_gateways: lost.collect(),
                 taken_out: (0..nodes.len()).filter(|node| nodes[*node].is_taken_out).collect(),
                 unchecked_since: self.run.unchecked_since,
+                previous: goes_on.then_some(reviewed),
                 now,
             });
         }

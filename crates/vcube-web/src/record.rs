@@ -13,7 +13,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use failover::Timestamp;
-use monitor::{ByRead, Charge, Status};
+use monitor::{ByRead, Charge, SILENT_FOR, Status};
 use status_record::{
     Adjustment, Entry, Incident, Kind, LastRun, Moment, Positions, Reading, RecordClock, Recorder, Storage,
 };
@@ -57,6 +57,8 @@ pub struct Review<'a> {
     pub taken_out: Vec<usize>,
     /// Since when some node could not be checked.
     pub unchecked_since: Option<Timestamp>,
+    /// When the last one was made, if that was in the same run.
+    pub previous: Option<Timestamp>,
     pub now: Timestamp,
 }
 
@@ -195,6 +197,9 @@ impl Record {
         if let Some(since) = review.unchecked_since.filter(|since| review.now.since(*since) >= CHECK_TIMEOUT) {
             all.push(Incident::new(Kind::Unchecked, Vec::new(), self.clock.ms(since)));
         }
+        if let Some(since) = review.previous.filter(|previous| review.now.since(*previous) >= SILENT_FOR) {
+            all.push(Incident::new(Kind::Stalled, Vec::new(), self.clock.ms(since)));
+        }
         for node in review.status.nodes_where(|node| node.maintenance.is_some()) {
             all.push(Incident { is_probed: review.taken_out.contains(&node), ..of_node(Kind::Maintenance, node) });
         }
@@ -240,6 +245,7 @@ mod tests {
             lost_gateways: Vec::new(),
             taken_out: Vec::new(),
             unchecked_since: None,
+            previous: None,
             now: second(at),
         }
     }
@@ -276,6 +282,15 @@ mod tests {
         record.follow(&review(&status, 9));
         record.follow(&Review { taken_out: vec![1], ..review(&status, 10) });
         assert_eq!(Vec::from_iter(page(&record).open[1..].iter().map(|entry| entry.probed)), [false, true]);
+    }
+
+    #[test]
+    fn a_stall_of_the_gateway_is_recorded_if_a_node_could_have_had_a_relapse_in_it() {
+        let (mut record, status) = (record(), steady(2));
+        for (previous, now) in [(0, 1), (1, 3), (3, 4)] {
+            record.follow(&Review { previous: Some(second(previous)), ..review(&status, now) });
+        }
+        assert_eq!(facts(&page(&record).ended), [(Kind::Stalled, vec![], 1)]);
     }
 
     #[test]

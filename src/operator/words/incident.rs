@@ -45,9 +45,14 @@ pub(crate) fn matter(kind: Kind, source: Source, is_open: bool, nodes: &str, cou
         }
         Kind::Gateway => (maintenance().gateway_is_out, maintenance().gateway_was_out),
         Kind::Unwatched => return text.unwatched.to_owned(),
-        Kind::Watched | Kind::Leader | Kind::Unreported | Kind::Unchecked | Kind::Doubt | Kind::Unknown => {
-            return String::new();
-        }
+        Kind::Watched
+        | Kind::Leader
+        | Kind::Unreported
+        | Kind::Unchecked
+        | Kind::Stalled
+        | Kind::Minority
+        | Kind::Doubt
+        | Kind::Unknown => return String::new(),
         Kind::Down => (incidents().down_now.of(count), incidents().down.of(count)),
         Kind::Slow => (incidents().slow_now.of(count), incidents().slow.of(count)),
         Kind::CutOff => (situation().apart.of(count), maintenance().was_cut_off),

@@ -35,6 +35,8 @@ pub enum Defect {
     Impersonated,
     /// Only this gateway does not reach it.
     HiddenFrom(usize),
+    /// Its machine has no network. This gateway runs there too, and so is the only one to reach it, and reaches no other node.
+    UnpluggedWith(usize),
     /// This share of a class of its clients' requests, in per cent, has an effect.
     Requests(Class, Effect, u8),
 }
@@ -149,6 +151,11 @@ impl Cluster {
         self.defects.contains(&(node, defect))
     }
 
+    /// Returns the node on the machine of a gateway, if that has no network.
+    pub fn unplugged_with(&self, gateway: usize) -> Option<usize> {
+        self.nodes().find(|node| self.has(*node, Defect::UnpluggedWith(gateway)))
+    }
+
     /// Returns the leader, if it has a majority.
     pub fn leader(&self) -> Option<usize> {
         self.can_lead(self.leader).then_some(self.leader)
@@ -218,9 +225,14 @@ impl Cluster {
     }
 
     fn effect_of_defects(&self, node: usize, request: Request, gateway: usize, luck: u8) -> Effect {
+        if self.unplugged_with(gateway).is_some_and(|local| local != node) {
+            return Effect::Hang;
+        }
+
         let effects = self.defects.iter().filter(|(of, _)| *of == node).filter_map(|(_, defect)| match *defect {
             Defect::Killed | Defect::Hidden | Defect::Firewalled => Some(Effect::Refuse),
             Defect::HiddenFrom(blind) if blind == gateway => Some(Effect::Refuse),
+            Defect::UnpluggedWith(local) if local != gateway => Some(Effect::Hang),
             Defect::Frozen => Some(Effect::Hang),
             Defect::Late => Some(Effect::Delay(1_200)),
             Defect::Erring if request != Request::Check => Some(Effect::Fail),
@@ -352,7 +364,7 @@ impl Cluster {
         !self.defects.iter().filter(|(node, _)| [from, to].contains(node)).any(|&(node, defect)| match defect {
             Defect::Killed | Defect::Frozen | Defect::Cached | Defect::Impersonated | Defect::FallsBackTo(_) => true,
             _ if from == to => false,
-            Defect::Isolated => true,
+            Defect::Isolated | Defect::UnpluggedWith(_) => true,
             Defect::CutFrom(peer) => [from, to].contains(&peer),
             Defect::CannotReach(peer) => node == from && peer == to,
             Defect::Firewalled => node == to,

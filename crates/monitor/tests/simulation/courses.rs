@@ -6,9 +6,9 @@ use proptest::test_runner::{RngSeed, TestRunner};
 use crate::cluster::{Class, Defect, Effect};
 use crate::story::{
     Course, Fault, Mishap, Story, stories, stories_with_hints, stories_with_mishaps, stories_with_shared_machine,
-    terse_stories,
+    stories_with_unplugged_machine, terse_stories,
 };
-use crate::trial::interludes::{Event, Interlude, stories_with_interludes, tell_with};
+use crate::trial::interludes::{Interlude, stories_with_interludes, tell_with, with_reload};
 use crate::trial::tell;
 
 #[test]
@@ -32,22 +32,29 @@ fn the_monitor_is_true_whatever_happens_to_a_gateway() {
 }
 
 #[test]
+fn the_monitor_is_true_if_the_machine_of_a_node_and_a_gateway_keeps_losing_its_network() {
+    check(stories_with_unplugged_machine(), 1, 40);
+}
+
+#[test]
 fn a_page_that_opens_knows_of_a_node_that_keeps_failing_together_with_a_gateway() {
-    let result = runner(1, 40).run(&(stories_with_shared_machine(), 0..40_u64), |(story, after)| {
-        tell_with(&story, &[Interlude { after, event: Event::Reload, lasts: 1 }])
-    });
-    assert!(result.is_ok(), "{result:?}");
+    check_interludes(with_reload(stories_with_shared_machine()), 1, 40);
+}
+
+#[test]
+fn a_page_that_opens_knows_of_a_node_that_keeps_losing_its_network_together_with_a_gateway() {
+    check_interludes(with_reload(stories_with_unplugged_machine()), 1, 40);
 }
 
 #[test]
 fn a_fault_keeps_its_course_whatever_else_happens_meanwhile() {
-    check_interludes(1, 200);
+    check_interludes(stories_with_interludes(), 1, 200);
 }
 
 #[test]
 #[ignore = "takes minutes: cargo xtask test --long"]
 fn a_fault_keeps_its_course_in_ten_thousand_stories_with_interludes() {
-    on_two_threads(|seed| check_interludes(seed, 5_000));
+    on_two_threads(|seed| check_interludes(stories_with_interludes(), seed, 5_000));
 }
 
 #[test]
@@ -201,9 +208,8 @@ fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
     assert!(result.is_ok(), "{result:?}");
 }
 
-fn check_interludes(seed: u64, cases: u32) {
-    let result =
-        runner(seed, cases).run(&stories_with_interludes(), |(story, interludes)| tell_with(&story, &interludes));
+fn check_interludes(stories: impl Strategy<Value = (Story, Vec<Interlude>)>, seed: u64, cases: u32) {
+    let result = runner(seed, cases).run(&stories, |(story, interludes)| tell_with(&story, &interludes));
     assert!(result.is_ok(), "{result:?}");
 }
 

@@ -125,8 +125,13 @@ impl Gateway {
         self.nodes.iter().all(|node| node.facts.is_up() == Some(false))
     }
 
-    pub fn account(&self) -> Account {
-        if self.is_running { self.ledger.account() } else { unheard() }
+    /// Returns whether travellers, pages and the other gateways get through to it.
+    pub fn is_in_reach(&self, cluster: &Cluster) -> bool {
+        self.is_running && cluster.unplugged_with(self.number).is_none()
+    }
+
+    pub fn account(&self, cluster: &Cluster) -> Account {
+        if self.is_in_reach(cluster) { self.ledger.account() } else { unheard() }
     }
 
     /// Passes on a booking with an idempotency key, and the earlier ones that are repeated in this second. A client tries one node
@@ -211,8 +216,9 @@ impl Gateway {
     /// Moves the attempts at each node to the gateway through which pages reach it.
     pub fn spread_attempts(all: &mut [Self], cluster: &Cluster) {
         for attempt @ (_, node, _) in std::mem::take(&mut all[0].attempts) {
-            let running = || (node..node + all.len()).map(|next| next % all.len()).filter(|next| all[*next].is_running);
-            let gateway = running().min_by_key(|gateway| cluster.has(node, Defect::HiddenFrom(*gateway)));
+            let in_turn = (node..node + all.len()).map(|next| next % all.len());
+            let in_reach = in_turn.filter(|next| all[*next].is_in_reach(cluster));
+            let gateway = in_reach.min_by_key(|gateway| cluster.has(node, Defect::HiddenFrom(*gateway)));
             all[gateway.expect("a gateway that runs")].attempts.push(attempt);
         }
     }
@@ -220,12 +226,13 @@ impl Gateway {
     /// Lets each hear which of the others run, and which nodes those reach.
     pub fn compare_nodes(all: &mut [Self], cluster: &Cluster, now: Timestamp) {
         for node in cluster.nodes() {
-            let is_reached = all.iter().any(|one| one.is_running && one.nodes[node].facts.is_up() == Some(true));
+            let is_reached =
+                all.iter().any(|one| one.is_in_reach(cluster) && one.nodes[node].facts.is_up() == Some(true));
             all.iter_mut().for_each(|one| one.nodes[node].is_reached_elsewhere = is_reached && !one.is_deaf);
         }
 
         let does_any_see = all.iter().any(|one| one.is_running && !one.is_blind());
-        let is_out = |one: &&Self| !one.is_running || (one.is_blind() && does_any_see);
+        let is_out = |one: &&Self| !one.is_in_reach(cluster) || (one.is_blind() && does_any_see);
         let out: Vec<usize> = all.iter().filter(is_out).map(|one| one.number).collect();
         for gateway in all {
             gateway.lost = out.iter().map(|other| (*other, gateway.lost.get(other).copied().unwrap_or(now))).collect();

@@ -357,3 +357,22 @@ fn a_booking_that_has_outranked_failing_checks_does_not_outrank_the_death_of_tho
         assert_eq!(observer.status().is_stopped(), is_stopped);
     }
 }
+
+#[test]
+fn a_gateway_is_in_the_minority_for_as_long_as_nothing_shows_that_the_nodes_which_it_misses_run() {
+    let hidden = [(0, HiddenFrom(1)), (2, HiddenFrom(1))];
+    for (defects, goes_on) in [(&[(1, UnpluggedWith(1))][..], true), (&hidden, false)] {
+        let mut page = after(0, &[]);
+        page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+        page.pass(20);
+        page.cluster.defects = defects.to_vec();
+        page.pass(20);
+
+        let minorities_at = |gateway: usize| -> Vec<_> {
+            let record = page.gateways[gateway].publish(&keys(&page.cluster));
+            let minorities = record.ended.into_iter().chain(record.open).filter(|entry| entry.kind == Kind::Minority);
+            minorities.map(|entry| (entry.nodes, entry.ended.is_none())).collect()
+        };
+        assert_eq!([0, 1].map(minorities_at), [vec![], vec![(vec![0, 2], goes_on)]], "{defects:?}");
+    }
+}

@@ -261,7 +261,7 @@ impl Page {
         }
 
         Gateway::compare_nodes(&mut self.gateways, &self.cluster, self.now);
-        let accounts: Vec<_> = self.gateways.iter().map(Gateway::account).collect();
+        let accounts: Vec<_> = self.gateways.iter().map(|gateway| gateway.account(&self.cluster)).collect();
         for gateway in self.gateways.iter_mut().filter(|one| one.is_running) {
             gateway.check(&self.cluster, self.now);
             gateway.review(&self.cluster, &accounts, self.now + SECOND / 4);
@@ -292,7 +292,7 @@ impl Page {
         let keys = keys(&self.cluster);
         let now_ms = calendar_ms(self.now);
         for (number, gateway) in self.gateways.iter().enumerate() {
-            if gateway.is_running && !self.are_records_blocked && self.unread_gateway != Some(number) {
+            if gateway.is_in_reach(&self.cluster) && !self.are_records_blocked && self.unread_gateway != Some(number) {
                 let replica = self.replicas.entry(number).or_insert_with(|| Replica::of_gateway(&origin(number)));
                 replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
             } else if let Some(replica) = self.replicas.get_mut(&number) {

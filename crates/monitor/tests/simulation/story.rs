@@ -124,7 +124,10 @@ impl Fault {
     /// Returns whether it is in the network, where nothing that is done to a process helps.
     pub fn is_of_network(&self) -> bool {
         use Defect::*;
-        matches!(self.defect, Isolated | Hidden | CutFrom(_) | CannotReach(_) | Firewalled | HiddenFrom(_))
+        matches!(
+            self.defect,
+            Isolated | Hidden | CutFrom(_) | CannotReach(_) | Firewalled | HiddenFrom(_) | UnpluggedWith(_)
+        )
     }
 }
 
@@ -242,6 +245,16 @@ pub fn stories_with_shared_machine() -> impl Strategy<Value = Story> {
             course => course,
         };
         Story { faults: vec![fault], mishap: Some((Mishap::Dead(1), fault.begins, course)), ..story }
+    })
+}
+
+/// Stories in which the machine of a node and a gateway keeps losing its network, perhaps too briefly for a stop at that gateway.
+pub fn stories_with_unplugged_machine() -> impl Strategy<Value = Story> {
+    let stories = stories_with_one_fault().prop_filter("no such machine", |story| story.gateways > 1);
+    (stories, 3..20_u64, 8..25_u64).prop_map(|(story, on, off)| {
+        let fault =
+            Fault { defect: Defect::UnpluggedWith(1), course: Course::Recurring { on, off }, ..story.faults[0] };
+        Story { faults: vec![fault], ..story }
     })
 }
 

@@ -54,7 +54,7 @@ struct Trial<'a> {
     began: Timestamp,
     /// The newest first.
     truths: VecDeque<Truth>,
-    /// The seconds in which each gateway was dead, or reached no node.
+    /// The seconds in which each gateway was out of reach, or reached no node.
     unusable: BTreeSet<(usize, u64)>,
     /// The second in which a fault last began or ended.
     changed: u64,
@@ -184,7 +184,7 @@ impl<'a> Trial<'a> {
                 gateway.restart(cluster, *now);
             }
             gateway.is_running = runs;
-            gateway.is_deaf = mishap == Some(Mishap::Deaf(number));
+            gateway.is_deaf = mishap == Some(Mishap::Deaf(number)) || cluster.unplugged_with(number).is_some();
         }
     }
 

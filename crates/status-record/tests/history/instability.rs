@@ -73,24 +73,55 @@ fn a_fault_of_one_way_does_not_explain_the_freezes_of_a_node_that_follow_it() {
     assert!(facts(&[&watchful, &frozen]).contains(&(Unstable, 100, 228)));
 }
 
+/// Returns the record of a gateway of three nodes, which has `missed` these whenever it has reached no majority.
+fn missing(missed: &[usize], facts: &[Fact]) -> Replica {
+    let mut page = of_three_nodes(page(facts, 0));
+    let entries = page.open.iter_mut().chain(&mut page.ended);
+    entries.filter(|entry| entry.kind == Minority).for_each(|entry| entry.nodes = missed.to_vec());
+    of_page(page)
+}
+
 /// Regression test: the line between two sites kept failing, and the node at the smaller one was counted on.
 #[test]
 fn a_gateway_that_was_parted_from_the_majority_together_with_a_node_does_not_refute_that_it_is_unstable() {
-    let thrice = |kind| [100, 120, 140].map(|began| (kind, began, began + 12));
-    let with_stops_without = |facts: &[Fact], missed: &[usize]| {
-        let mut page = of_three_nodes(page(facts, 0));
-        page.ended.iter_mut().filter(|entry| entry.kind == Stopped).for_each(|stop| stop.nodes = missed.to_vec());
-        let mut replica = Replica::default();
-        load(&mut replica, page, NOW, 0);
-        replica
-    };
-    let larger = [&[(Watched, 1, NOW), (Leader, 1, NOW), (Unstable, 100, 212)], &thrice(Down)[..]].concat();
-    let smaller = [&[(Watched, 1, NOW)], &thrice(Stopped)[..]].concat();
+    for seconds in [1, 12] {
+        let thrice = |kind| [100, 120, 140].map(|began| (kind, began, began + seconds));
+        let larger = [&[(Watched, 1, NOW), (Unstable, 100, 200)], &thrice(Down)[..]].concat();
+        let smaller = [&[(Watched, 1, NOW)], &thrice(Minority)[..]].concat();
 
-    for (missed, is_unstable) in [(&[0, 2][..], true), (&[0, 1, 2], false)] {
-        let facts = facts(&[&with_stops_without(&larger, &[]), &with_stops_without(&smaller, missed)]);
-        assert_eq!(facts.contains(&(Unstable, 100, 212)), is_unstable, "{facts:?}");
+        for (missed, is_unstable) in [(&[0, 2][..], true), (&[0, 1, 2], false)] {
+            let facts = facts(&[&missing(&[], &larger), &missing(missed, &smaller)]);
+            assert_eq!(facts.contains(&(Unstable, 100, 200)), is_unstable, "{seconds} s: {facts:?}");
+        }
     }
+}
+
+/// Regression test: the third node was stopped, and the sound one was called unstable by the count of the gateway that kept losing it.
+#[test]
+fn a_gateway_is_not_on_the_smaller_side_if_no_other_has_reached_a_majority() {
+    let thrice = |late: u64| [100, 120, 140].map(|began| (Minority, began + late, began + late + 4));
+    let flapping = [&[(Watched, 1, NOW), (Unstable, 100, 204)], &thrice(0)[..]].concat();
+    let other = [&[(Watched, 1, NOW)], &thrice(1)[..]].concat();
+
+    let facts = facts(&[&missing(&[1, 2], &flapping), &missing(&[0, 2], &other)]);
+    assert!(facts.iter().all(|fact| fact.0 != Unstable), "{facts:?}");
+}
+
+#[test]
+fn a_gateway_that_has_just_begun_to_miss_the_other_nodes_may_be_losing_all() {
+    let flapping = missing(&[], &[(Watched, 1, NOW), (Unstable, 100, NOW)]);
+    for (seconds, is_unstable) in [(1, false), (3, true)] {
+        let other = missing(&[0, 2], &[(Watched, 1, NOW), (Minority, NOW - seconds, NOW)]);
+        assert_eq!(history(&[&flapping, &other]).open().any(|one| one.kind == Unstable), is_unstable, "{seconds} s");
+    }
+}
+
+#[test]
+fn a_gateway_that_stalls_together_with_a_node_does_not_refute_that_it_is_unstable() {
+    let watchful = gateway(&[(Watched, 1, NOW), (Unstable, 100, 223)]);
+    let stalls = [100, 130, 160].map(|began| (Stalled, began, began + 3));
+    let stalling = gateway(&[&[(Watched, 1, NOW)], &stalls[..]].concat());
+    assert_eq!(facts(&[&watchful, &stalling]), [(Unstable, 100, 223)]);
 }
 
 /// Regression test: the node was sound, and one of the two gateways had reached it at any time.

@@ -166,6 +166,7 @@ impl Gateway {
             reads: monitor::ByRead::default(),
             taken_out: Vec::new(),
             unchecked_since: None,
+            previous: None,
             lost_gateways: Vec::new(),
             now,
         });

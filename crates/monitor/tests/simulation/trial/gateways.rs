@@ -15,7 +15,8 @@ const RECORDED_FROM: u64 = 10;
 impl Trial<'_> {
     pub fn note_unusable_gateways(&mut self) {
         let second = self.second();
-        let unusable = self.page.gateways.iter().enumerate().filter(|(_, one)| !one.is_running || one.is_blind());
+        let gateways = self.page.gateways.iter().enumerate();
+        let unusable = gateways.filter(|(_, one)| !one.is_in_reach(&self.page.cluster) || one.is_blind());
         self.unusable.extend(unusable.map(|(number, _)| (number, second)));
     }
 

@@ -43,6 +43,11 @@ pub fn stories_with_interludes() -> impl Strategy<Value = (Story, Vec<Interlude>
     })
 }
 
+/// Lets the page be opened anew in each of these stories.
+pub fn with_reload(stories: impl Strategy<Value = Story>) -> impl Strategy<Value = (Story, Vec<Interlude>)> {
+    (stories, (0..40_u64).prop_map(|after| vec![Interlude { after, event: Event::Reload, lasts: 1 }]))
+}
+
 fn interlude(story: &Story) -> impl Strategy<Value = Interlude> + use<> {
     // Without a gateway, a page that has been away for a minute knows no more than one that opens.
     let away_for: u64 = if story.gateways == 0 { 55 } else { 120 };
@@ -68,7 +73,9 @@ pub fn tell_with(story: &Story, interludes: &[Interlude]) -> Verdict {
     let mut trial = Trial::begin(story);
     trial.pass(trial.settles_at());
     for interlude in interludes {
-        trial.watch(interlude.after)?;
+        // Two absences with no second between them would be a longer one than was drawn.
+        let is_absence = matches!(interlude.event, Event::Sleep | Event::Offline);
+        trial.watch(interlude.after.max(is_absence.into()))?;
         trial.play(interlude.event, interlude.lasts)?;
     }
 
