@@ -1,11 +1,12 @@
 //! Faults that come and go, while something else hides them or gives them another look.
 
-use monitor::{Key, Observation, Sight};
+use monitor::{Key, Observation, PeerReport, PeerTest, Reply, Sight};
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Effect};
 use crate::gateway::Gateway;
-use crate::page::Page;
+use crate::observer::Observer;
+use crate::page::{Page, SECOND, recorded};
 use crate::rules::{after, problems};
 use crate::witnesses::calm_page;
 
@@ -370,4 +371,51 @@ fn a_repaired_link_earns_trust_while_only_the_way_to_one_of_its_ends_is_lost() {
     pass_with(&mut page, &[(1, Hidden)], 45);
     pass_with(&mut page, &[], 30);
     assert_eq!(problems(&page), []);
+}
+
+/// Regression test: "One may fail" for a second, although the link had been cut again during the sleep.
+#[test]
+fn a_page_that_wakes_does_not_count_on_a_link_whose_test_is_in_doubt() {
+    for has_slept in [false, true] {
+        let mut observer = Observer::settled();
+        if has_slept {
+            observer.now = observer.now + 100 * SECOND;
+        }
+        for (node, peer, passed) in [(1, 2, None), (2, 0, Some(true))] {
+            let tests = vec![PeerTest { peer, passed, is_own: true, at: observer.now }];
+            observer.nodes[node].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+        }
+        observer.pass(3);
+        assert_eq!(observer.status().may_fail(), Some(if has_slept { 0 } else { 1 }));
+    }
+}
+
+/// Regression test: "One may fail" in the seconds in which the record's lag had ended, and the page had yet to find the next.
+#[test]
+fn a_page_that_has_read_of_a_lag_counts_on_the_node_only_once_it_has_seen_that_keep_up() {
+    let mut observer = Observer::start();
+    observer.monitor.handle([Observation::Recorded(Some(recorded(&[Key::Lagging(2)])))], observer.now);
+    observer.monitor.handle([Observation::Recorded(Some(recorded(&[])))], observer.now);
+
+    for (committed, may_fail) in [(990, 0), (1_000, 1)] {
+        observer.nodes[2].health.commit_index = Some(committed);
+        observer.pass(3);
+        assert_eq!(observer.status().may_fail(), Some(may_fail), "{committed}");
+    }
+}
+
+/// Regression test: each time that the page found it again counted as a relapse.
+#[test]
+fn a_fault_that_outlasts_the_sleeps_of_a_page_counts_once() {
+    for class in [Class::Checks, Class::Calls] {
+        let mut page = calm_page();
+        pass_with(&mut page, &[(2, Requests(class, Effect::Fail, 100))], 35);
+        for _ in 0..3 {
+            page.sight = Sight::Paused;
+            page.pass(12);
+            page.sight = Sight::Clear;
+            page.pass(30);
+            assert_eq!(problems(&page), [Key::FailingCalls(2)], "{class:?}");
+        }
+    }
 }
