@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::incident::{STOPS, TOLERANCE_MS, Topic};
+use crate::vouching::RELAPSE_COUNTS_FOR_MS;
 use crate::witness::{Run, Witness, widened};
 use crate::{Incident, Kind, OPEN, Spans};
 
@@ -37,7 +38,21 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
 
 /// Returns when a gateway would have recorded a topic, and has not.
 fn denials_of(witness: &Witness, topic: &Topic, blind: &Spans) -> Spans {
-    witness.attentive.without(blind).without(&witness.times_of(topic).collect())
+    let recorded = witness.times_of(topic).chain(held_against_end(witness, topic));
+    witness.attentive.without(blind).without(&recorded.collect())
+}
+
+/// Returns when a gateway has expected an end of a link to be cut off again. Another one may have the same relapses as those of the
+/// link, which counts as cut in between.
+fn held_against_end(witness: &Witness, (kind, ends): &Topic) -> Vec<Range<u64>> {
+    let mut times = Vec::new();
+    for end in ends.iter().filter(|_| *kind == Kind::LinkCut) {
+        let unstable: Spans = witness.times_of(&(Kind::Unstable, vec![end.clone()])).collect();
+        for cut in witness.times_of(&(Kind::CutOff, vec![end.clone()])) {
+            times.extend(unstable.within(cut.start..cut.end.saturating_add(RELAPSE_COUNTS_FOR_MS)));
+        }
+    }
+    times
 }
 
 /// Returns the times from the first denial of an entry until its gateway has its sight again.

@@ -34,6 +34,17 @@ fn an_entry_stays_while_its_gateway_has_sight_or_no_other_has() {
     }
 }
 
+/// Regression test: a link that had been failing for two minutes was listed as cut for 5 s, and as "ongoing · 9 s" after its repair.
+#[test]
+fn a_link_that_keeps_failing_is_not_denied_by_a_gateway_that_holds_its_cuts_against_one_end() {
+    let thrice = |kind, first: u64| [0, 22, 44].map(|later| (kind, first + later, first + later + 9));
+    let of_link = [&[ALWAYS, (LinkCut, 100, 213)], &thrice(Unreachable, 111)[..]].concat();
+    let of_end = |relapse| [&[ALWAYS, (Unstable, 100, 213)], &thrice(relapse, 100)[..]].concat();
+
+    assert_eq!(of_kind(LinkCut, &of_link, &of_end(CutOff)), [(LinkCut, 100, 213)]);
+    assert_eq!(of_kind(LinkCut, &of_link, &of_end(Slow))[0], (LinkCut, 100, 106));
+}
+
 /// Regression test: a crashed node was "out of service", because a gateway beyond a partition had not heard of its return.
 #[test]
 fn an_outdated_maintenance_hides_no_crash_even_after_a_restart_of_its_gateway() {
