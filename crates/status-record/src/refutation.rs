@@ -204,7 +204,7 @@ impl Witness {
 
     /// Returns when it would not have recorded the death of a node, because it was not let through to it, had a wrong address
     /// for it, or went by an outdated entry or by a configuration that the others may not share.
-    fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
+    pub fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
         let topics = [Kind::Maintenance, Kind::Unreachable].map(|kind| (kind, nodes.to_vec()));
         let outdated = topics.iter().filter_map(|topic| self.discounted.get(topic)).flat_map(Spans::iter);
         let only_here = topics.iter().flat_map(|topic| self.incidents_of(topic)).filter(|one| one.is_probed);

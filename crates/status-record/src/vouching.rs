@@ -18,7 +18,7 @@ pub(crate) const RELAPSE_COUNTS_FOR_MS: u64 = monitor::STABLE_AFTER.as_millis() 
 pub(crate) struct Count {
     /// A gateway that has begun to watch later has not counted the first ones.
     pub from: u64,
-    /// Its own way explains them: it has kept missing the node, which was really down too seldom to be unstable.
+    /// Its own way explains them: it has kept missing the node, which was really absent too seldom to be unstable.
     is_of_own_way: bool,
 }
 
@@ -26,13 +26,13 @@ pub(crate) struct Count {
 pub(crate) struct Vouching<'a> {
     nodes: &'a [String],
     witnesses: &'a [Witness],
-    really_down: OnceCell<Spans>,
+    really_absent: OnceCell<Spans>,
     with_majority: OnceCell<Spans>,
     /// What each witness has seen of the node.
     sights: Vec<OnceCell<Sight>>,
 }
 
-/// When one gateway has watched a node, had a problem of it, and found it well.
+/// When one gateway has had a node in sight, had a problem of it, and found it well.
 struct Sight {
     watched: Spans,
     problems: Spans,
@@ -40,12 +40,13 @@ struct Sight {
 }
 
 impl Sight {
-    fn of(witness: &Witness, nodes: &[String]) -> Self {
+    /// It has run at the `blind` times, but would not have seen a relapse.
+    fn of(witness: &Witness, nodes: &[String], blind: &Spans) -> Self {
         let watched: Spans = nodes.iter().flat_map(|node| witness.times_of_watching(node)).collect();
         let topics = Kind::RELAPSING.map(|kind| (kind, nodes.to_vec()));
         let problems: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
         let unstable: Spans = witness.times_of(&(Kind::Unstable, nodes.to_vec())).collect();
-        let watched = watched.without(&witness.stalls);
+        let watched = watched.without(blind);
         Self { well: watched.without(&problems).without(&unstable), watched, problems }
     }
 }
@@ -53,7 +54,7 @@ impl Sight {
 impl<'a> Vouching<'a> {
     pub fn new(topic: &'a Topic, witnesses: &'a [Witness]) -> Self {
         let sights = witnesses.iter().map(|_| OnceCell::new()).collect();
-        Self { nodes: &topic.1, witnesses, really_down: OnceCell::new(), with_majority: OnceCell::new(), sights }
+        Self { nodes: &topic.1, witnesses, really_absent: OnceCell::new(), with_majority: OnceCell::new(), sights }
     }
 
     /// Returns the relapses behind an `account` of this witness, if it is one of an instability.
@@ -66,7 +67,7 @@ impl<'a> Vouching<'a> {
         let topics = Kind::ABSENCES.map(|kind| (kind, self.nodes.to_vec()));
         let absences: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
         let recurs = |outages: &Spans| outages.within(time.clone()).count() >= monitor::RECURS_FROM as usize;
-        Some(Count { from: account.began, is_of_own_way: recurs(&absences) && !recurs(self.really_down()) })
+        Some(Count { from: account.began, is_of_own_way: recurs(&absences) && !recurs(self.really_absent()) })
     }
 
     /// Returns when the witness at this `place` cannot vouch against the `count` of another: in a relapse, and for as long as that counts.
@@ -74,8 +75,7 @@ impl<'a> Vouching<'a> {
         let witness = &self.witnesses[place];
         let mut times = self.partings(witness, count);
         if !count.is_of_own_way {
-            times.extend(self.mistaken_outages(witness));
-            let sight = self.sights[place].get_or_init(|| Sight::of(witness, self.nodes));
+            let sight = self.sights[place].get_or_init(|| Sight::of(witness, self.nodes, &self.blind_times(witness)));
             times.extend(missed_by_pausing(sight, witness.heard_at, count));
         }
         times.into_iter().map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
@@ -95,17 +95,23 @@ impl<'a> Vouching<'a> {
         minorities.flat_map(|minority| self.with_majority().within(minority.span())).collect()
     }
 
-    /// Returns the times in which a witness has missed the node while that was not really down.
-    fn mistaken_outages(&self, witness: &Witness) -> Vec<Range<u64>> {
+    /// Returns when a witness has stood still, or has learned nothing of the node although another has reached it.
+    fn blind_times(&self, witness: &Witness) -> Spans {
         let is_mistaken = |time: &Range<u64>| {
             let so_far = time.start..time.end.min(witness.heard_at);
-            self.really_down().gaps(so_far).total_ms() >= RELAPSE_HIDES_IN_MS
+            self.really_absent().gaps(so_far).total_ms() >= RELAPSE_HIDES_IN_MS
         };
-        witness.times_of(&(Kind::Down, self.nodes.to_vec())).filter(is_mistaken).collect()
+        let outages = self.outages().into_iter().flat_map(|topic| witness.times_of(&topic));
+        outages.chain(witness.knows_nothing_of(self.nodes)).filter(is_mistaken).chain(witness.stalls.iter()).collect()
     }
 
-    fn really_down(&self) -> &Spans {
-        self.really_down.get_or_init(|| unrefuted_times(&(Kind::Down, self.nodes.to_vec()), self.witnesses))
+    fn outages(&self) -> [Topic; 2] {
+        [Kind::Down, Kind::Unreachable].map(|kind| (kind, self.nodes.to_vec()))
+    }
+
+    fn really_absent(&self) -> &Spans {
+        let unrefuted = |topic: &Topic| unrefuted_times(topic, self.witnesses);
+        self.really_absent.get_or_init(|| self.outages().iter().flat_map(unrefuted).collect())
     }
 
     /// Returns when any gateway has reached a majority of the nodes. Two that lose it together do not find that at the same moment.
@@ -118,8 +124,8 @@ impl<'a> Vouching<'a> {
     }
 }
 
-/// Returns the pauses of a witness that was last `heard_at` this time, in which it may have overlooked a relapse, and the node's
-/// problems since, which it may therefore have counted short. A gateway that shares a machine with the node pauses in each relapse.
+/// Returns the pauses in the sight of a witness that was last `heard_at` this time, in which it may have overlooked a relapse, and the
+/// node's problems since, which it may therefore have counted short. A gateway on the node's machine pauses in each relapse.
 ///
 /// A pause is left out if the witness has just had the time to count the relapses itself. Less says nothing, because a stall or a single
 /// error of the node is no incident.

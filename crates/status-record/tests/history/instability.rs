@@ -141,6 +141,20 @@ fn a_gateway_that_misses_a_node_while_another_reaches_it_does_not_refute_that_it
     assert!(facts(&[&watchful, &gateway(&[(Watched, 1, NOW), (Down, 90, 300)])]).contains(&(Unstable, 100, 204)));
 }
 
+/// Regression test: the node ceased to be unstable as soon as the way from the other gateway was repaired.
+#[test]
+fn a_gateway_that_has_regained_a_node_does_not_refute_that_it_is_unstable_before_it_has_counted_the_relapses_itself() {
+    for (relapse, blindness) in
+        [(CutOff, Unreachable), (CutOff, Misconfigured), (Slow, Down), (Unreachable, Unreachable)]
+    {
+        let relapses = [100, 145, 190, 235, 280, 325].map(|began| (relapse, began, began + 8));
+        let watchful = gateway(&[&[(Watched, 1, NOW), (Unstable, 100, 393)], &relapses[..]].concat());
+        let regained = gateway(&[&[(Watched, 1, NOW), (blindness, 90, 200)], &relapses[3..]].concat());
+        let facts = facts(&[&watchful, &regained]);
+        assert!(facts.contains(&(Unstable, 100, 393)), "{relapse:?}, {blindness:?}: {facts:?}");
+    }
+}
+
 #[test]
 fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
     let all = [&gateway(&[(Watched, 1, NOW), (Unstable, 100, 300)]), &gateway(&[(Watched, 150, NOW)])];
