@@ -39,7 +39,9 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
 /// Returns when a gateway would have recorded a topic, and has not.
 fn denials_of(witness: &Witness, topic: &Topic, blind: &Spans) -> Spans {
     let recorded = witness.times_of(topic).chain(held_against_end(witness, topic));
-    witness.attentive.without(blind).without(&recorded.collect())
+    let denials = witness.attentive.without(blind).without(&recorded.collect());
+    // One that begins in the future would end an open incident now.
+    denials.into_iter().filter(|denial| denial.start <= witness.heard_at).collect()
 }
 
 /// Returns when a gateway has expected an end of a link to be cut off again. Another one may have the same relapses as those of the

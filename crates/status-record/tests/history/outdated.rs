@@ -45,6 +45,14 @@ fn a_link_that_keeps_failing_is_not_denied_by_a_gateway_that_holds_its_cuts_agai
     assert_eq!(of_kind(LinkCut, &of_link, &of_end(Slow))[0], (LinkCut, 100, 106));
 }
 
+/// Regression test: it was listed as over, with the end of the other gateway's minute, which lay in the future.
+#[test]
+fn such_a_link_is_open_while_its_gateway_misses_that_end() {
+    let of_link = [ALWAYS, (LinkCut, 900, NOW), (Unreachable, NOW - 5, NOW)];
+    let of_end = [ALWAYS, (Unstable, 900, NOW), (CutOff, 900, 909), (CutOff, 930, 939), (CutOff, 960, 969)];
+    assert_eq!(of_kind(LinkCut, &of_link, &of_end), [(LinkCut, 900, NOW)]);
+}
+
 /// Regression test: a crashed node was "out of service", because a gateway beyond a partition had not heard of its return.
 #[test]
 fn an_outdated_maintenance_hides_no_crash_even_after_a_restart_of_its_gateway() {
