@@ -6,7 +6,7 @@ use failover::{Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::policy::{CUT_SHOWS_WITHIN, GATEWAY_FINDS_WITHIN, RECORD_ARRIVES_WITHIN, TESTS_ITSELF_WITHIN};
-use crate::problem::Link;
+use crate::problem::{Link, link_between};
 use crate::track::{Finding, Track};
 use crate::tracks::Tracks;
 use crate::{Fault, Key};
@@ -16,6 +16,8 @@ pub struct LinkTracks {
     tracks: BTreeMap<Link, Track>,
     /// The tests from one node to another that have just been passing, each with the first and the last time.
     passing: BTreeMap<(usize, usize), (Timestamp, Timestamp)>,
+    /// The tests that have failed over these links.
+    failed: BTreeSet<(usize, usize)>,
     /// When this observer has last known by itself that a link keeps failing, until the gateways' record may have caught up with that.
     seen_to_recur: BTreeMap<Link, Timestamp>,
 }
@@ -94,6 +96,10 @@ impl Tracks {
         self.links.review_beginnings(diagnosis, now);
 
         self.links.tracks.retain(|_, track| track.is_recent());
+        let LinkTracks { tracks, failed, .. } = &mut self.links;
+        failed.extend(&diagnosis.failing_tests);
+        failed.retain(|&(from, to)| tracks.contains_key(&link_between(from, to)));
+
         let recurring = self.links.tracks.iter().filter(|(_, track)| track.relapses.recurs());
         self.links.seen_to_recur.extend(recurring.map(|(link, _)| (*link, now)));
     }
@@ -124,6 +130,7 @@ impl Tracks {
         let keeps_being_cut_off =
             |node: usize| self.nodes.get(node).is_some_and(|tracks| tracks.cut_off.relapses.recurs());
         let is_held_against_end = keeps_being_cut_off(link.0) || keeps_being_cut_off(link.1);
+        let is_proven = self.is_proven(link, diagnosis);
         let Some(track) = self.links.tracks.get_mut(&link) else { return };
 
         // A link whose end is gone, and not merely out of the observer's reach, neither fails nor works.
@@ -131,7 +138,6 @@ impl Tracks {
             track.relapses.prolong_if_recurring(now);
         }
 
-        let is_proven = diagnosis.have_reported(link) && !diagnosis.unproven_links.contains(&link);
         let awaits_proof = (is_opening || track.may_go_on_unseen()) && !is_proven;
         let finding = if is_cut {
             let is_one_way = diagnosis.failing_links.contains(&link)
@@ -151,6 +157,16 @@ impl Tracks {
         if track.relapses.recurs() && !track.is_found() && !is_held_against_end {
             track.begin_clearing(key, Fault::LinkCut { is_one_way: false }, track.relapses.changed_at());
         }
+    }
+
+    /// Returns whether the reports show that a link works. If one end is unreachable, the other does if only its own test has failed.
+    fn is_proven(&self, link: Link, diagnosis: &Diagnosis<'_>) -> bool {
+        let passes_again = |(from, to): (usize, usize)| {
+            let has_failed_alone = self.links.failed.contains(&(from, to)) && !self.links.failed.contains(&(to, from));
+            has_failed_alone && diagnosis.reaches(from, to) && self.nodes[to].is_unreachable()
+        };
+        let is_told = diagnosis.have_reported(link) || passes_again(link) || passes_again((link.1, link.0));
+        is_told && !diagnosis.unproven_links.contains(&link)
     }
 
     /// Returns whether the reports cannot show the state of a link, although neither end is down or cut off.

@@ -419,3 +419,29 @@ fn a_fault_that_outlasts_the_sleeps_of_a_page_counts_once() {
         }
     }
 }
+
+/// Regression test: five cuts in a row counted as one, and "One may fail" as soon as the way to that end was repaired.
+#[test]
+fn the_cuts_of_a_link_are_counted_while_only_its_peers_reach_one_end() {
+    for mut page in pages() {
+        pass_with(&mut page, &[(1, Hidden)], 70);
+        for _ in 0..3 {
+            pass_with(&mut page, &[(1, Hidden), CUT], 16);
+            pass_with(&mut page, &[(1, Hidden)], 8);
+        }
+        pass_with(&mut page, &[], 35);
+        assert_eq!((problems(&page), page.status().may_fail()), (vec![Key::Link(1, 2)], Some(0)));
+    }
+}
+
+#[test]
+fn a_lasting_cut_in_one_direction_counts_once_although_the_end_that_reports_it_keeps_being_unreachable() {
+    for mut page in pages() {
+        for _ in 0..4 {
+            pass_with(&mut page, &[(1, CannotReach(2))], 20);
+            pass_with(&mut page, &[(1, CannotReach(2)), (1, Hidden)], 20);
+        }
+        pass_with(&mut page, &[], 25);
+        assert!(!problems(&page).contains(&Key::Link(1, 2)));
+    }
+}
