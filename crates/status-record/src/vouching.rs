@@ -7,7 +7,7 @@ use std::ops::Range;
 use crate::incident::Topic;
 use crate::refutation::{RELAPSES_SHOW_WITHIN_MS, SHORTEST_REFUTATION_MS, unrefuted_times};
 use crate::witness::{Witness, widened};
-use crate::{Incident, Kind, Spans};
+use crate::{Incident, Kind, RESUMED_WITHIN_MS, Spans};
 
 /// A gateway that has wrongly missed a node for this long may have overlooked a relapse.
 const RELAPSE_HIDES_IN_MS: u64 = 6_000;
@@ -63,11 +63,31 @@ impl<'a> Vouching<'a> {
             return None;
         }
 
-        let time = widened(account.span());
+        let from = self.counted_from(account, witness);
+        let time = widened(from..account.span().end);
         let topics = Kind::ABSENCES.map(|kind| (kind, self.nodes.to_vec()));
         let absences: Spans = topics.iter().flat_map(|topic| witness.times_of(topic)).collect();
         let recurs = |outages: &Spans| outages.within(time.clone()).count() >= monitor::RECURS_FROM as usize;
-        Some(Count { from: account.began, is_of_own_way: recurs(&absences) && !recurs(self.really_absent()) })
+        Some(Count { from, is_of_own_way: recurs(&absences) && !recurs(self.really_absent()) })
+    }
+
+    /// Returns the first beginning of an instability. A maintenance or a restart of its witness ends an entry, but not the count.
+    fn counted_from(&self, account: &Incident, witness: &Witness) -> u64 {
+        let restarts = witness.pauses().filter(|pause| pause.end - pause.start < RESUMED_WITHIN_MS);
+        let breaks: Spans = self.maintenances(witness).chain(restarts).map(widened).collect();
+
+        let mut from = account.began;
+        for earlier in witness.times_of(&account.topic()).filter(|time| time.start < account.began).rev() {
+            if earlier.end < from && !breaks.covers(earlier.end..from) {
+                break;
+            }
+            from = earlier.start;
+        }
+        from
+    }
+
+    fn maintenances<'w>(&self, witness: &'w Witness) -> impl Iterator<Item = Range<u64>> + use<'w> {
+        witness.times_of(&(Kind::Maintenance, self.nodes.to_vec()))
     }
 
     /// Returns when the witness at this `place` cannot vouch against the `count` of another: in a relapse, and for as long as that counts.
@@ -78,7 +98,16 @@ impl<'a> Vouching<'a> {
             let sight = self.sights[place].get_or_init(|| Sight::of(witness, self.nodes, &self.blind_times(witness)));
             times.extend(missed_by_pausing(sight, witness.heard_at, count));
         }
-        times.into_iter().map(|time| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS)).collect()
+
+        let with_minute = |time: Range<u64>| time.start..time.end.saturating_add(RELAPSE_COUNTS_FOR_MS);
+        let mut doubts: Spans = times.into_iter().map(with_minute).collect();
+        // A node earns no trust in a maintenance.
+        for maintenance in self.maintenances(witness) {
+            if doubts.overlaps(maintenance.clone()) {
+                doubts = doubts.iter().chain([with_minute(maintenance)]).collect();
+            }
+        }
+        doubts
     }
 
     /// Returns the times in which a witness has been on the smaller side of a partition with the node. It has reached the node, but no

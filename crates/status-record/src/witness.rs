@@ -237,7 +237,7 @@ impl Witness {
     }
 
     /// Returns when it has had an incident of this topic.
-    pub fn times_of(&self, topic: &Topic) -> impl Iterator<Item = Range<u64>> + use<'_> {
+    pub fn times_of(&self, topic: &Topic) -> impl DoubleEndedIterator<Item = Range<u64>> + use<'_> {
         self.incidents_of(topic).iter().map(Incident::span)
     }
 

@@ -155,6 +155,28 @@ fn a_gateway_that_has_regained_a_node_does_not_refute_that_it_is_unstable_before
     }
 }
 
+/// Regression test: "One may fail" on a page that was opened after the maintenance.
+#[test]
+fn a_gateway_that_has_missed_the_relapses_of_a_node_does_not_vouch_for_it_after_a_maintenance_or_a_restart_of_the_other()
+ {
+    let blind = [(Watched, 1, NOW), (Unreachable, 90, 144)];
+    let maintenance = (Maintenance, 142, 213);
+    let counting = gateway(&[(Watched, 1, NOW), (Unstable, 100, 143), maintenance, (Unstable, 214, 273)]);
+    assert!(facts(&[&counting, &gateway(&[&blind[..], &[maintenance]].concat())]).contains(&(Unstable, 214, 273)));
+
+    let restarted = gateway(&[(Watched, 1, 150), (Unstable, 100, 150), (Watched, 160, NOW), (Unstable, 160, 200)]);
+    assert!(facts(&[&restarted, &gateway(&blind)]).iter().any(|fact| matches!(fact, (Unstable, ..=160, 200))));
+}
+
+#[test]
+fn a_maintenance_does_not_make_a_node_unstable_that_only_one_gateway_has_kept_missing() {
+    let maintenance = (Maintenance, 150, 213);
+    let outages = [100, 120, 140].map(|began| (Unreachable, began, began + 8));
+    let entries = [(Watched, 1, NOW), (Unstable, 100, 150), maintenance, (Unstable, 213, 273)];
+    let facts = facts(&[&gateway(&[&entries[..], &outages].concat()), &gateway(&[(Watched, 1, NOW), maintenance])]);
+    assert!(facts.iter().all(|fact| fact.0 != Unstable), "{facts:?}");
+}
+
 #[test]
 fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
     let all = [&gateway(&[(Watched, 1, NOW), (Unstable, 100, 300)]), &gateway(&[(Watched, 150, NOW)])];
