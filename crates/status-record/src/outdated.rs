@@ -21,6 +21,7 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
         return;
     }
 
+    let now = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
     let recorded = witnesses.iter().flat_map(|witness| witness.incidents.keys());
     let topics: BTreeSet<Topic> =
         failover::sort::collect(recorded.filter(|topic| REPORTED.contains(&topic.0)).cloned());
@@ -30,7 +31,7 @@ pub(crate) fn mark(witnesses: &mut [Witness]) {
         let denied: Spans = denials.collect();
 
         for (witness, blind) in witnesses.iter_mut().zip(&blind) {
-            let outdated = outdated_times(witness, &topic, blind, &denied);
+            let outdated = outdated_times(witness, &topic, blind, &denied, now);
             witness.discount(topic.clone(), outdated);
         }
     }
@@ -58,18 +59,30 @@ fn held_against_end(witness: &Witness, (kind, ends): &Topic) -> Vec<Range<u64>> 
 }
 
 /// Returns the times from the first denial of an entry until its gateway has its sight again.
-fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Spans) -> Spans {
+fn outdated_times(witness: &Witness, topic: &Topic, blind: &Spans, denied: &Spans, now: u64) -> Spans {
     let blind: Spans = blind.iter().map(widened).collect();
 
     let mut outdated = Vec::new();
-    for entry in witness.times_of(topic) {
+    let entries = witness.incidents_of(topic);
+    for incident in entries {
+        let entry = incident.span();
+        // A link that keeps failing counts as cut until it has worked for a minute.
+        let keeps_failing = entries.iter().any(|cut| cut.is_occurrence_of(incident));
+        let has_lasted = |denial: &Range<u64>| {
+            if keeps_failing {
+                denial.end.min(now).saturating_sub(denial.start) >= RELAPSE_COUNTS_FOR_MS
+            } else {
+                denial.end - denial.start >= TOLERANCE_MS
+            }
+        };
+
         // One that the last run had too may only have been continued.
         let spans_pause = |pause: &Range<u64>| {
             pause.end == entry.start && witness.times_of(topic).any(|last| last.end == pause.start)
         };
         let from = witness.pauses().find(spans_pause).map_or(entry.start, |pause| pause.start);
         for unseen in blind.within(from..entry.end) {
-            let denial = denied.within(unseen.clone()).find(|denial| denial.end - denial.start >= TOLERANCE_MS);
+            let denial = denied.within(unseen.clone()).find(has_lasted);
             let blind_until = blind.within(unseen.start..OPEN).next().map_or(unseen.end, |span| span.end);
             outdated.extend(denial.map(|denial| denial.start..blind_until));
         }

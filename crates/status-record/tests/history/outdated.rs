@@ -53,6 +53,18 @@ fn such_a_link_is_open_while_its_gateway_misses_that_end() {
     assert_eq!(of_kind(LinkCut, &of_link, &of_end), [(LinkCut, 900, NOW)]);
 }
 
+/// Regression test: a gateway that had missed all three cuts ended it in their first pause.
+#[test]
+fn a_link_that_keeps_failing_is_outdated_only_when_another_gateway_has_seen_it_work_for_a_minute() {
+    for (worked_for, end) in [(50, NOW), (70, NOW - 70)] {
+        let from = NOW - worked_for;
+        let cuts = [(LinkCut, from - 50, from - 40), (LinkCut, from - 32, from - 22), (LinkCut, from - 50, NOW)];
+        let counting = [&[ALWAYS, (Unreachable, from, NOW)], &cuts[..]].concat();
+        let listed = of_kind(LinkCut, &counting, &[ALWAYS, (Unreachable, 100, from)]);
+        assert_eq!(listed, [(LinkCut, from - 50, end)]);
+    }
+}
+
 /// Regression test: a crashed node was "out of service", because a gateway beyond a partition had not heard of its return.
 #[test]
 fn an_outdated_maintenance_hides_no_crash_even_after_a_restart_of_its_gateway() {
