@@ -165,7 +165,15 @@ impl Tracks {
             let has_failed_alone = self.links.failed.contains(&(from, to)) && !self.links.failed.contains(&(to, from));
             has_failed_alone && diagnosis.reaches(from, to) && self.nodes[to].is_unreachable()
         };
-        let is_told = diagnosis.have_reported(link) || passes_again(link) || passes_again((link.1, link.0));
+        // A node that has just started has yet to test its peers.
+        let has_looked = |(from, to): (usize, usize)| {
+            let uptime = diagnosis.evidence()[from].report().and_then(|report| report.uptime);
+            diagnosis.reaches(from, to) || uptime.is_none_or(|uptime| uptime >= TESTS_ITSELF_WITHIN)
+        };
+
+        let directions = [link, (link.1, link.0)];
+        let have_both_told = diagnosis.have_reported(link) && directions.into_iter().all(has_looked);
+        let is_told = have_both_told || directions.into_iter().any(passes_again);
         is_told && !diagnosis.unproven_links.contains(&link)
     }
 

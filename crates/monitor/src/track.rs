@@ -56,6 +56,8 @@ pub struct Track {
     was_seen_absent: bool,
     /// It may have been going on when it was lost from sight, as at the end of an earlier run, and has not been seen absent since.
     may_be_inherited: bool,
+    /// Its node has been down in this occurrence, and not only unreachable.
+    has_been_down: bool,
     pub relapses: Relapses,
 }
 
@@ -67,6 +69,7 @@ impl Track {
         is_active: false,
         was_seen_absent: true,
         may_be_inherited: false,
+        has_been_down: false,
         relapses: Relapses::NONE,
     };
 
@@ -178,7 +181,15 @@ impl Track {
         } else if now.since(self.kind_since) >= DISPUTED_FOR {
             problem.recorded_as = fault;
             problem.since = self.kind_since;
+
+            // A node may crash again and again while it is unreachable, without ever being seen well.
+            if self.has_been_down && matches!(fault, Fault::Down(_)) {
+                self.relapses.begin(self.kind_since, now);
+            } else if matches!(key, Key::Absent(_)) {
+                self.relapses.end(now);
+            }
         }
+        self.has_been_down |= problem.is_confirmed && matches!(problem.recorded_as, Fault::Down(_));
     }
 
     fn clear(&mut self, key: Key, now: Timestamp) {

@@ -445,3 +445,40 @@ fn a_lasting_cut_in_one_direction_counts_once_although_the_end_that_reports_it_k
         assert!(!problems(&page).contains(&Key::Link(1, 2)));
     }
 }
+
+/// Regression test: "One may fail" 18 s after the third crash, all of which were listed.
+#[test]
+fn the_crashes_of_a_node_are_counted_while_it_is_unreachable_in_between() {
+    for crashes in [2, 3] {
+        for mut page in pages() {
+            for _ in 0..crashes {
+                pass_with(&mut page, &[(2, Hidden)], 15);
+                pass_with(&mut page, &[(2, Killed)], 15);
+            }
+            pass_with(&mut page, &[], 30);
+            assert_eq!(problems(&page) == [Key::Unstable(2)], crashes == 3, "{crashes}");
+        }
+    }
+}
+
+/// Regression test: a probe kept restarting both ends, and the link stayed "cut" for a minute after its repair.
+#[test]
+fn a_cut_counts_once_although_its_ends_have_no_test_of_it_just_after_each_restart() {
+    let mut observer = Observer::settled();
+    let mut report = |passed: Option<bool>, uptime: u32, seconds: u32| {
+        for _ in 0..seconds {
+            for (node, peer) in [(1, 2), (2, 1)] {
+                let test = passed.map(|_| PeerTest { peer, passed, is_own: true, at: observer.now });
+                let (tests, uptime) = (Vec::from_iter(test), Some(uptime * SECOND));
+                observer.nodes[node].reply = Reply::Report(PeerReport { size: 3, tests, uptime, ..Default::default() });
+            }
+            observer.pass(1);
+        }
+    };
+    for _ in 0..3 {
+        report(Some(false), 10, 10);
+        report(None, 1, 2);
+    }
+    report(Some(true), 10, 10);
+    assert_eq!(observer.status().problem(Key::Link(1, 2)), None);
+}
