@@ -287,10 +287,10 @@ mod tests {
     #[test]
     fn a_stall_of_the_gateway_is_recorded_if_a_node_could_have_had_a_relapse_in_it() {
         let (mut record, status) = (record(), steady(2));
-        for (previous, now) in [(0, 1), (1, 3), (3, 4)] {
+        for (previous, now) in [(9, 10), (10, 12), (12, 13)] {
             record.follow(&Review { previous: Some(second(previous)), ..review(&status, now) });
         }
-        assert_eq!(facts(&page(&record).ended), [(Kind::Stalled, vec![], 1)]);
+        assert_eq!(facts(&page(&record).ended), [(Kind::Stalled, vec![], 10)]);
     }
 
     #[test]
